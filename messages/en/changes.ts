@@ -33,7 +33,8 @@ export const changesMessages = defineMessages('changes', {
   more: '… and {{count}} more changes',
   changed: '{{field}} {{before}} → {{after}}',
   reordered: '{{list}} reordered',
-  partMode: 'expected `add`; without this key, the sections of a part replace those of the configuration',
+  partMode: 'expected `add`; without this key, a part replaces the lists whose entries have no names',
+  partClear: '{{name}} is not a section or one of its settings; to remove an object or a named entry, use --prune',
   partNotObject: 'expected an object, such as a document with `pools`',
 
   // Why a change to a managed object is refused.

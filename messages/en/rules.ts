@@ -265,6 +265,8 @@ export const rulesMessages = defineMessages('rules', {
   severalActions: 'expected one of `pool`, `pools`, `static`, `redirect` and `respond`, found {{found}}',
   allWeightsZero: 'expected at least one pool with a weight above 0',
   poolTwice: 'pool {{name}} is in this list already',
+  notInherited: '{{name}} is not a setting that is inherited here',
+  clearsGuard: '{{name}} is a guard; a path lifts it with `except`, and a route with `enabled: false`',
   needsField: 'has no effect without `{{field}}`',
   noRetryConditions: 'expected at least one entry here or in `statuses`; to disable retries, set `attempts: 0`',
   redirectComesFirst: '`{{field}}` has no effect on this route: the redirect is sent first, so every client gets it',

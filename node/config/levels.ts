@@ -8,6 +8,8 @@ import { schemaFields } from './schema/fields.ts'
 import { annotationsOf } from './schema/base/parts.ts'
 import type { ConfigurationDocument } from './schema/document.ts'
 import { featureRules } from './feature-rules.ts'
+import { migrate, storedForm } from './format/migrate.ts'
+import { survivesDowngrade } from './format/replaced-groups.ts'
 import type { FieldLevel } from './rules/feature.ts'
 
 export type { FieldLevel }
@@ -69,5 +71,13 @@ export function newerFields(
     }
     visit(document, 0)
   }
-  return found
+  if (!found.some(({ field }) => field.endsWith('/clear'))) return found
+  // The migration writes `clear` where the last release replaces a whole group, and that release needs none there.
+  const loaded = migrate(storedForm(document, true))
+  return found.filter(({ field }) => {
+    const keys = field.split('/').slice(1)
+    const ownerIn = (value: unknown): object =>
+      keys.slice(0, -1).reduce((one, key) => Reflect.get(one, key), value as object)
+    return keys.at(-1) !== 'clear' || !survivesDowngrade(ownerIn(document), ownerIn(loaded))
+  })
 }

@@ -24,7 +24,7 @@ import {
   typedStatuses,
 } from './typed-values.ts'
 import { atOnce, type Steps } from '../base/slices/steps.ts'
-import { migrate } from './format/migrate.ts'
+import { migrateInput } from './format/migrate.ts'
 import { mapParts, type PartPlace } from './parts.ts'
 import { same } from './values/same.ts'
 import { checkSteps, completeSteps, type ValidationResult } from './validate.ts'
@@ -58,7 +58,7 @@ export function* inputSteps(
 ): Steps<ValidationResult> {
   const normalizer = new Normalizer(spelling)
   const document = isFields(value)
-    ? migrate(Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key))))
+    ? migrateInput(Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key))))
     : value
   const withParts = yield* mapParts(document, known, (part, place) => normalizer.part(part, place))
   const normalized = normalizer.value(withParts, ConfigurationDocument as unknown as SchemaNode, '', '')

@@ -16,6 +16,7 @@ import { featureRules } from './feature-rules.ts'
 import { recordChangedRoutes, recordUnchangedParts } from './rules/changed-routes.ts'
 import { expansionSteps, type Expansion } from './expansion/expand.ts'
 import { distinctProblems, inStored } from './expansion/origins.ts'
+import { checkClear } from './rules/clear.ts'
 import { checkSiteRouting } from './rules/site-routing.ts'
 import { shortSite } from './typed-sites.ts'
 
@@ -83,6 +84,7 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   const before = known && (yield* expansionSteps(known))
   const expansion = yield* expansionSteps(document, known)
   checkSiteRouting(expansion, out)
+  checkClear(document, out)
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   yield* checkExpanded(expansion, before?.document, text, out)
   if (out.problems.length > 0) return { ok: false, problems: distinctProblems(inStored(document, out.problems)) }

@@ -1,6 +1,6 @@
 /** Imports that offer their sites as entries. */
 import test from 'ava'
-import { withAdded } from '../config/change/addition.ts'
+import { mergeParts } from '../config/change/merge.ts'
 import { expandSites } from '../config/expansion/expand.ts'
 import { validateInput } from '../config/typed.ts'
 import { parseYaml } from '../config/yaml/yaml.ts'
@@ -21,6 +21,8 @@ ${server('shop.test', 'ssl_certificate /ssl/shop.pem; ssl_certificate /ssl/shop-
 const frontend = (options: string) => `defaults\nmode http\nfrontend main\nbind :443 ssl ${options}
 ${['a', 'b', 'c'].map((name) => `use_backend web if { hdr(host) -i ${name}.test }`).join('\n')}
 backend web\nserver one 10.0.0.1:80\n`
+
+const withAdded = (base, part) => mergeParts(base, [{ ...part, 'x-haechi-part': 'add' }]).value
 
 test('each nginx server is an entry with its certificate, and the default one serves the other names', (t) => {
   const made = offered(`http { ${nginx} }`)

@@ -2,7 +2,8 @@
 import { bigipMessages } from '../../messages/en/bigip.ts'
 import { coded, textOf, type Message } from '../../messages/message.ts'
 import { additionKey } from '../config/change/addition.ts'
-import type { ValidationResult } from '../config/validate.ts'
+import { withoutInheritance } from '../config/inheritance/replacement.ts'
+import { validateDocument, type ValidationResult } from '../config/validate.ts'
 import { withLineFeeds } from '../config/values/text.ts'
 import { toYaml } from '../config/yaml/yaml.ts'
 import type { Conversion, Format } from './conversion.ts'
@@ -79,7 +80,15 @@ export function tryConvert(
   return conversionOf(format, draft, validateRepairing(draft), options)
 }
 
-function conversionOf(format: Format, draft: Draft, result: ValidationResult, options: ConvertOptions): Conversion {
+/** The importers give each route its whole setting, so it must inherit no field from its listener. */
+function withOwnGroups(result: ValidationResult): ValidationResult {
+  if (!result.ok) return result
+  const converted = withoutInheritance(result.document, { hasFilledDefaults: () => true })
+  return converted === result.document ? result : validateDocument(converted)
+}
+
+function conversionOf(format: Format, draft: Draft, validated: ValidationResult, options: ConvertOptions): Conversion {
+  const result = withOwnGroups(validated)
   const { name = format, entries } = options
   const notes = draft.notes.toSorted((a, b) => Number(b.blocks === true) - Number(a.blocks === true))
   const common = { format, notes, certificates: [...draft.certificates.values()] }

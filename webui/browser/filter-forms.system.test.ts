@@ -207,7 +207,7 @@ withBrowser('filters are set on a listener, and a route inherits, replaces or tu
       match: { countries: ['JP'] },
       auth: undefined,
       cache: { enabled: false },
-      waf: { mode: 'detect', exclusions: [{ rule: 942100 }] },
+      waf: { mode: 'detect', exclusions: undefined },
     })
     t.deepEqual(errors, [])
   })

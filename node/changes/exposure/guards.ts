@@ -1,7 +1,6 @@
 /** The guards of a request in one form, so that they can be shown and compared wherever they are set. Pure. */
 import type { AppliedFilter, Owner } from '../../config/filters/resolve.ts'
 import type { Listener, Route } from '../../config/schema/document.ts'
-import type { PolicySettings } from '../../config/sites/policy.ts'
 import { inspectedPart } from '../../features/assessments.ts'
 import {
   certificateGuard,
@@ -184,7 +183,7 @@ export function requestGuards(filters: readonly AppliedFilter[], context: Sample
 
 /** The address lists that the guards of a listener, route, site or path read. */
 export function prefixesOf(
-  { access, ban, challenge, maintenance }: Pick<PolicySettings, 'access' | 'maintenance' | 'ban' | 'challenge'>,
+  { access, ban, challenge, maintenance }: Pick<Route, 'access' | 'maintenance' | 'ban' | 'challenge'>,
   lists: ReadonlyMap<string, Prefixes>,
 ): Prefixes[] {
   const { allowSources, denySources, authExempt, limitExempt, allowLists = [], denyLists = [] } = access ?? {}

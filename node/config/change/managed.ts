@@ -11,7 +11,7 @@ import { same } from '../values/same.ts'
 import { poolReferencesOf } from '../schema/certificate-names.ts'
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { entriesWith } from '../values/per-part.ts'
-import type { FilterSettings } from '../schema/filter-settings.ts'
+import type { WrittenFilters } from '../schema/filter-settings.ts'
 import { vipNamesOf } from '../values/listener-address.ts'
 import { problemsOfExpanded } from '../expansion/origins.ts'
 import { siteNames } from '../expansion/expanded-site.ts'
@@ -170,7 +170,7 @@ function managedUses(next: ConfigurationDocument, current: ConfigurationDocument
         add(`${pointerOf(list)}/${index}/managedBy`, changesMessages.markerReserved())
     }
   }
-  const usedByFilters = ({ auth, access }: FilterSettings): (Named | undefined)[] => [
+  const usedByFilters = ({ auth, access }: WrittenFilters): (Named | undefined)[] => [
     known.basic.get(auth?.provider ?? '') ?? known.forward.get(auth?.provider ?? ''),
     ...[...(access?.allowLists ?? []), ...(access?.denyLists ?? [])].map((name) => known.accessLists.get(name)),
   ]

@@ -36,13 +36,13 @@ test('a document that is split into parts merges back, in any order', async (t) 
 
 test('two parts that define the same object conflict, and each merged field is traced to its part', (t) => {
   const parts = [
-    { pools: [{ name: 'a' }], failover: {} },
-    { pools: [{ name: 'b' }, { name: 'a' }], failover: {} },
+    { pools: [{ name: 'a' }], failover: { preempt: true, timing: 'wan' } },
+    { pools: [{ name: 'b' }, { name: 'a' }], failover: { timing: 'wan', spread: true } },
   ]
   const merged = mergeParts({ pools: [{ name: 'x' }] }, parts)
   t.deepEqual(merged.problems, [
     { part: 1, field: '/pools/1/name', message: 'a is in two parts', other: 0 },
-    { part: 1, field: '/failover', message: 'is in two parts', other: 0 },
+    { part: 1, field: '/failover/timing', message: 'is in two parts', other: 0 },
   ])
   t.deepEqual(merged.origin('/pools/2/members/0'), { part: 1, field: '/pools/0/members/0' })
   t.is(merged.origin('/pools/0/name'), undefined, 'it was there before')
@@ -178,8 +178,34 @@ test('a part that adds keeps the settings and entries of every section, and a se
   t.like(atOnce(parsePart('x-haechi-part: ad\n', cluster, [])), { problems: [{ field: '/x-haechi-part' }] })
 })
 
-test('any other part replaces the settings of its sections, and the plan counts three of them as removed', (t) => {
-  t.like(planOf(cluster, merged(sections), 'a', 'b'), { add: 1, change: 2, remove: 3 })
+test('any other part keeps the settings that it omits too, but replaces a list without names', (t) => {
+  const after = merged(sections)
+  t.deepEqual(after.failover, { ...cluster.failover, preferredNode: 'lb1' })
+  t.deepEqual(after.dns!.resolvers, [{ address: '10.1.0.54', port: 53 }])
+})
+
+test('a part clears a section or one of its settings, and the plan counts the settings that go as removed', (t) => {
+  const after = merged(`${sections}clear: [failover]`)
+  t.like(planOf(cluster, after, 'a', 'b'), { add: 1, change: 2, remove: 3 })
+  t.like(merged('clear: [failover.timing, dns]'), {
+    failover: { timing: undefined, track: ['10.1.0.2'] },
+    dns: undefined,
+  })
+  for (const name of ['failover.timeing', 'pools'])
+    t.like(atOnce(parsePart(`\nclear: [${name}]`, cluster, [])), { problems: [{ field: '/clear/0', line: 2 }] })
+})
+
+const webhook = (name: string): string =>
+  `alarms: { webhooks: [{ name: ${name}, url: 'https://192.0.2.1/${name}' }] }\n`
+
+test('bug: a part with one webhook keeps the on-call pager; its export leaves that out, and only pruning removes one', (t) => {
+  const namesIn = ({ alarms }: ConfigurationDocument): string[] => alarms!.webhooks.map(({ name }) => name)
+  const both = merged(webhook('shop-chat'), merged(webhook('on-call')))
+  t.deepEqual(namesIn(both), ['on-call', 'shop-chat'])
+  const exported = updateYaml(webhook('shop-chat').replace('1/shop', '1/old'), both, true)
+  t.deepEqual(exported.ok && documentOf(exported.text), documentOf(webhook('shop-chat')))
+  const pruned = atOnce(parsePart('alarms: {}', both, ['shop-*']))
+  t.deepEqual(pruned.ok && namesIn(pruned.document), ['on-call'])
 })
 
 const teamFile = (team: string): string => `authProviders:

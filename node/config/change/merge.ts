@@ -2,8 +2,8 @@
  * Merges parts into a document: several files into one, or a part over the active document. Pure.
  *
  * An object in a part (a VIP, pool, listener, access list, map or site, by name) replaces the whole object: omitted fields get
- * their defaults. So does an entry of a shared section, and every other section as a whole, unless the part adds (`addition.ts`).
- * What no part names is kept, unless it is pruned.
+ * their defaults. So does a named entry of a section. Everything else is merged field by field (`sections.ts`).
+ * What no part names is kept, unless it is pruned or a part's `clear` names it.
  */
 import { withPoolsDeclared } from './declared-pools.ts'
 import { changesMessages } from '../../../messages/en/changes.ts'
@@ -11,9 +11,12 @@ import { coded, messageAt } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { withoutReplacedCarriers } from '../operational/replaced-carriers.ts'
 import { pointerToken, ProblemList } from '../schema/complete.ts'
-import { additionKey, nameOf, pathInAdded, withAdded } from './addition.ts'
+import { additionKey, nameOf } from './addition.ts'
 import { objectLists } from './plan.ts'
-import { entriesOf, filterEntries, sharedSections } from './shared-sections.ts'
+import { pathInPart, pruned, sectionsOfAdditions, sectionsOfParts, statementsOf } from './sections.ts'
+import { cleared, merged as mergedValue } from '../inheritance/inherit.ts'
+import { pathsIn } from '../rules/clear.ts'
+import { nearest, withSuggestion } from '../values/suggest.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { inputSteps, isExtensionKey, type InputOptions } from '../typed.ts'
 import type { ValidationResult } from '../validate.ts'
@@ -66,6 +69,7 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
     if (isObjectList(key, value)) lists.set(key, new ObjectList(value))
     else sections.set(key, { value, given: [] })
   }
+  for (const [part, content] of parts.entries()) problems.push(...clearSections(sections, content, part))
   for (const [part, content] of parts.entries()) {
     if (typeof content !== 'object' || content === null || Array.isArray(content)) {
       problems.push({ part, field: '', ...coded('message', changesMessages.partNotObject()) })
@@ -75,7 +79,7 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
     if (mode !== undefined && mode !== 'add')
       problems.push({ part, field: `/${additionKey}`, ...coded('message', changesMessages.partMode()) })
     for (const [key, value] of Object.entries(content)) {
-      if (isExtensionKey(key)) continue
+      if (isExtensionKey(key) || key === clearKey) continue
       const field = `/${pointerToken(key)}`
       if (isObjectList(key, value)) {
         const list = lists.get(key) ?? new ObjectList([])
@@ -88,21 +92,19 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
         continue
       }
       const { value: present, given = [] } = sections.get(key) ?? {}
-      const isShared = sharedSections.has(key)
-      if (isShared) problems.push(...repeatedEntries({ part, field }, value, given))
-      else if (given.length > 0 && key !== 'haechi') {
-        problems.push({ part, field, message: 'is in two parts', other: given[0]!.part })
-        continue
-      }
-      const adds = isShared || mode !== undefined
-      sections.set(key, { value: adds ? withAdded(present, value) : value, given: [...given, { part, value }] })
+      if (key !== 'haechi') problems.push(...repeatedStatements(key, part, value, given))
+      const rule = (mode === undefined ? sectionsOfParts : sectionsOfAdditions).get(key) ?? {}
+      sections.set(key, { value: mergedValue(rule, present, value), given: [...given, { part, value }] })
     }
   }
   for (const list of lists.values()) list.prune(prune)
   for (const [key, { value, given }] of sections) {
-    if (!sharedSections.has(key) || given.length === 0) continue
+    if (prune.length === 0 || given.length === 0) continue
     const parts = given.map((one) => one.value)
-    sections.set(key, { value: filterEntries(value, parts, (name, isOwn) => isOwn || !isPruned(name, prune)), given })
+    sections.set(key, {
+      value: pruned(sectionsOfParts.get(key) ?? {}, value, parts, (name) => isPruned(name, prune)),
+      given,
+    })
   }
   return {
     // `fromEntries` makes every key an own property, even `__proto__`.
@@ -118,7 +120,7 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
       if (item?.from !== undefined) return { part: item.from.part, field: [item.from.field, ...rest].join('/') }
       const section = sections.get(key.replaceAll('~1', '/').replaceAll('~0', '~'))
       for (const { part, value } of section?.given.toReversed() ?? []) {
-        const path = pathInAdded(section!.value, value, field.split('/').slice(2))
+        const path = pathInPart(section!.value, value, field.split('/').slice(2))
         if (path !== undefined) return { part, field: ['', key, ...path].join('/') }
       }
       return undefined
@@ -126,16 +128,40 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
   }
 }
 
-/** The entries of a shared section that an earlier part has too. */
-function repeatedEntries({ part, field }: Place, section: unknown, earlier: Section['given']): Merged['problems'] {
-  const parts = new Map(
-    earlier.flatMap((one) => entriesOf(one.value).map(({ list, name }) => [`${list}/${name}`, one.part])),
-  )
-  return entriesOf(section).flatMap(({ list, index, name }) => {
-    const other = parts.get(`${list}/${name}`)
-    return other === undefined
-      ? []
-      : { part, field: `${field}${list}/${index}/name`, message: `${name} is in two parts`, other }
+/** The settings and entries of a section that an earlier part has too. */
+function repeatedStatements(
+  section: string,
+  part: number,
+  value: unknown,
+  earlier: Section['given'],
+): Merged['problems'] {
+  const rule = sectionsOfParts.get(section) ?? {}
+  const parts = new Map(earlier.flatMap((one) => statementsOf(rule, one.value).map(({ key }) => [key, one.part])))
+  return statementsOf(rule, value).flatMap(({ key, field, name }) => {
+    const other = parts.get(key)
+    const message = name === undefined ? 'is in two parts' : `${name} is in two parts`
+    return other === undefined ? [] : { part, field: `/${pointerToken(section)}${field}`, message, other }
+  })
+}
+
+/** At the top of a part: the sections and settings that it does not inherit from the active document. */
+export const clearKey = 'clear'
+
+function clearSections(sections: Map<string, Section>, content: unknown, part: number): Merged['problems'] {
+  const given = isFields(content) ? content[clearKey] : undefined
+  if (given === undefined) return []
+  const known = pathsIn(Object.fromEntries(sectionsOfParts))
+  return [given].flat().flatMap((path: unknown, at) => {
+    const name = typeof path === 'string' ? path.slice(0, 100) : JSON.stringify(path).slice(0, 100)
+    if (!known.includes(name)) {
+      const message = withSuggestion(changesMessages.partClear({ name }), nearest(name, known))
+      return { part, field: Array.isArray(given) ? `/${clearKey}/${at}` : `/${clearKey}`, ...coded('message', message) }
+    }
+    const [key = '', ...rest] = name.split('.')
+    const value = cleared(sectionsOfParts.get(key)!, sections.get(key)?.value, rest)
+    if (value === undefined) sections.delete(key)
+    else sections.set(key, { value, given: [] })
+    return []
   })
 }
 

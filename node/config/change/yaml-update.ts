@@ -5,9 +5,9 @@
 import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, visit } from 'yaml'
 import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml'
 import { atOnce } from '../../base/slices/steps.ts'
-import { parsePart } from './merge.ts'
+import { clearKey, parsePart } from './merge.ts'
 import { objectLists } from './plan.ts'
-import { filterEntries, sharedSections } from './shared-sections.ts'
+import { sectionsOfParts, statedBy } from './sections.ts'
 import { type Fields, isFields } from '../values/fields.ts'
 import { same } from '../values/same.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
@@ -44,8 +44,11 @@ export function updateYaml(text: string, document: ConfigurationDocument, part =
 /** The objects and sections of the document that a part names, in the part's order. */
 function partOf(document: ConfigurationDocument, part: Fields): Fields {
   const whole = document as unknown as Fields
+  // A part that clears a section states all of it.
+  const isCleared = (key: string): boolean => [part[clearKey]].flat().includes(key)
   const held = Object.entries(part).map(([key, value]): readonly [string, unknown] => {
-    if (sharedSections.has(key)) return [key, filterEntries(whole[key], [value], (_name, isOwn) => isOwn)]
+    if (sectionsOfParts.has(key))
+      return [key, statedBy(sectionsOfParts.get(key)!, whole[key], isCleared(key) ? undefined : value)]
     if (!Array.isArray(value) || !objectLists.some((list) => list === key)) return [key, whole[key]]
     const objects = new Map(
       ((whole[key] ?? []) as readonly { readonly name: string }[]).map((object) => [object.name, object]),
@@ -68,11 +71,12 @@ class Update {
   /** `now`: the target value with all defaults. `said`: the same without defaults, which is what gets written. */
   map(map: YAMLMap, now: Fields, said: Fields): void {
     const pairs = map.items as Pair[]
-    const holdsAnchors = (key: unknown): boolean => map === this.#document.contents && isExtensionKey(nameOf(key))
-    const stay = pairs.filter(({ key }) => now[nameOf(key)] !== undefined || holdsAnchors(key))
+    const isNoSection = (key: unknown): boolean =>
+      map === this.#document.contents && (isExtensionKey(nameOf(key)) || nameOf(key) === clearKey)
+    const stay = pairs.filter(({ key }) => now[nameOf(key)] !== undefined || isNoSection(key))
     if (stay.length < pairs.length) this.changed = true
     for (const pair of stay) {
-      if (holdsAnchors(pair.key)) continue
+      if (isNoSection(pair.key)) continue
       const name = nameOf(pair.key)
       pair.value = this.#node(pair.value, now[name], said[name] ?? now[name])
     }

@@ -33,15 +33,18 @@ function replacementsOf({ paths: [given], rewrite }: Route): Pick<RewriteRespons
 
 /**
  * @param source the route whose settings `route` has got. The replacements for its prefix do not fit the new one.
- * @param outer the setting of the site or listener. That of a route replaces it, and so starts as its copy.
+ * @param inherited the setting of the route with what it inherits. The new replacements go before these.
  */
-export function withPrefixInResponses(route: Route, source: Route, outer: RewriteResponse = none): Route {
+export function withPrefixInResponses(route: Route, source: Route, inherited: RewriteResponse = none): Route {
   const [old, added] = [replacementsOf(source), replacementsOf(route)]
   if (old === none && added === none) return route
-  const settings = { ...(route.rewriteResponse ?? outer) }
+  const settings = without(route.rewriteResponse ?? {}, 'location', 'cookiePath')
   for (const list of ['location', 'cookiePath'] as const) {
-    const kept = settings[list].filter((one) => !old[list].some((other) => sameValue(one, other)))
-    settings[list] = kept.length + added[list].length > maxReplacements ? kept : [...added[list], ...kept]
+    const kept = inherited[list].filter((one) => !old[list].some((other) => sameValue(one, other)))
+    const all = kept.length + added[list].length > maxReplacements ? kept : [...added[list], ...kept]
+    if (all.length > 0) settings[list] = all
   }
-  return sameValue(settings, outer) ? without(route, 'rewriteResponse') : { ...route, rewriteResponse: settings }
+  return Object.keys(settings).length === 0
+    ? without(route, 'rewriteResponse')
+    : { ...route, rewriteResponse: settings }
 }

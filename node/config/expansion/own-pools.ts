@@ -1,4 +1,8 @@
 /** The pools that the `servers` of a site, its paths and its canary become. Pure. */
+import { inheritedFields } from '../inheritance/fields.ts'
+import { inherit, settingOf } from '../inheritance/inherit.ts'
+import { shorterPaths, type Chain } from '../inheritance/levels.ts'
+import { withCleared, withSetting } from '../inheritance/write.ts'
 import type { Pool } from '../schema/document.ts'
 import type { EntryPath, SiteEntry } from '../schema/site.ts'
 import { isCatchAll, nameLike } from '../sites/route-hosts.ts'
@@ -28,19 +32,6 @@ const siteNames: Readonly<Record<string, string>> = {
 export const fieldInSite = (field: string): string => siteNames[field] ?? field
 const poolFields = Object.keys(shapes.pool).filter((field) => poolSettingNames.includes(fieldInSite(field)))
 
-/** They describe the program on a port, so a path with other servers does not inherit them. */
-const programFields: readonly string[] = [
-  'healthCheck',
-  'additionalChecks',
-  'minimumChecks',
-  'trackPool',
-  'agentCheck',
-  'tls',
-  'protocol',
-  'sendProxyProtocol',
-  'maintenance',
-]
-
 const defaults = { serveWhenSlow: true, abortOnClose: true, retries: 3, retryDelay: '1s' } as const
 /** Ejections are few and short, because the remaining servers must carry the load. */
 const passiveDefaults = { failures: 10, minimumClients: 3, maxEjected: 10, maxEjectionTime: '1m' } as const
@@ -61,13 +52,20 @@ export const poolNameOf = (site: SiteEntry, owner: ServerOwner): string | undefi
 /** The pool whose settings the servers of a canary get. */
 export const modelPoolOf = (site: SiteEntry): string | undefined => poolNameOf(site, site) ?? site.pools?.[0]?.pool
 
-const settingsOf = (owner: object): Fields =>
-  Object.fromEntries(
+/** The settings of the pool of a site or path, with those that a path inherits. */
+function settingsOf(site: SiteEntry, owner: SiteEntry | EntryPath): Fields {
+  const levels = [...levelsAbove(site, owner), owner]
+  return Object.fromEntries(
     poolFields.flatMap((field) => {
-      const value = (owner as Fields)[fieldInSite(field)]
+      const name = fieldInSite(field)
+      const value = levels.length > 1 && name in inheritedFields ? inherit(name, levels) : (owner as Fields)[name]
       return value === undefined ? [] : [[field, value]]
     }),
   )
+}
+
+const levelsAbove = (site: SiteEntry, owner: SiteEntry | EntryPath): Chain =>
+  'path' in owner ? [site, ...shorterPaths(site, owner.path)] : []
 
 /** The rewrite of the requests that reach an owner's `servers`. A route for all requests replaces the site's own. */
 function rewriteOf(owner: SiteEntry | EntryPath): SiteEntry['rewrite'] {
@@ -80,8 +78,7 @@ function rewriteOf(owner: SiteEntry | EntryPath): SiteEntry['rewrite'] {
 
 /** The pool of the `servers` of a site or path. */
 function poolOf(site: SiteEntry, owner: SiteEntry | EntryPath): Pool {
-  const inherited = 'path' in owner ? without(settingsOf(site), ...programFields) : {}
-  const given = { ...defaults, ...inherited, ...settingsOf(owner) } as Partial<Pool>
+  const given = { ...defaults, ...settingsOf(site, owner) } as Partial<Pool>
   const { tls, healthCheck, passiveHealth, persistence } = given
   const { type = tls === undefined || tls.enabled === false ? 'http' : 'https', path } = healthCheck ?? {}
   const webCheck = (type === 'http' || type === 'https') && {
@@ -117,7 +114,10 @@ export function ownPoolsOf(site: SiteEntry, declared: (name: string) => Pool | u
 
 /** An owner without its servers, its pools and their settings. */
 export const withoutTarget = <Owner extends ServerOwner>(owner: Owner): Owner =>
-  without(owner, 'servers', 'poolName', 'pool', 'pools', 'split', ...poolSettingNames)
+  withCleared(
+    without(owner, 'servers', 'poolName', 'pool', 'pools', 'split', ...poolSettingNames),
+    (path) => !poolSettingNames.includes(settingOf(path)),
+  )
 
 /** A site in which each list of `servers` is empty. */
 export function withoutServers(site: SiteEntry): SiteEntry {
@@ -148,7 +148,9 @@ export function withOwnPool<Owner extends SiteEntry | EntryPath>(
   for (const field of leadingFirst(poolFields)) {
     const wanted = (pool as Fields)[field]
     if (sameValue(given()[field], wanted)) continue
-    if (field === 'persistence') set(field, wanted ?? completed(shapes.persistence, {}))
+    if (field === 'persistence' && wanted === undefined) set(field, { type: 'none' })
+    else if ('path' in owner && field in inheritedFields && field !== 'passiveHealth' && isFields(wanted))
+      result = withSetting(result, field, wanted, [levelsAbove(site, owner)])
     else if (field === 'tls' && pool.tls?.applyToChecks === true) set(field, without(pool.tls, 'applyToChecks'))
     else if ((field !== 'healthCheck' && field !== 'passiveHealth') || !isFields(wanted)) set(field, wanted)
     else {

@@ -1,6 +1,8 @@
 /** The routes of a site on one listener, in order and without their hosts. Pure. */
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
+import { concerns, inherit } from '../inheritance/inherit.ts'
 import type { Route } from '../schema/document.ts'
+import type { RewriteResponse } from '../schema/http.ts'
 import type { EntryRoute } from '../schema/site-routing.ts'
 import type { EntryPath, SiteEntry } from '../schema/site.ts'
 import { isCatchAll, matchesAllPaths, nameLike, poolsOf } from '../sites/route-hosts.ts'
@@ -132,7 +134,8 @@ export function routesOn(site: SiteEntry, { listener, httpsPort }: Home, faults:
     const forwards = parent !== undefined && poolsOf(parent.route).length > 0
     const source = takers.find(({ route }) => (route.redirect ?? route.respond) === undefined)?.route ?? main
     const limit = raisedBodyLimit(path, source.maxRequestBodyBytes ?? listener.maxRequestBodyBytes)
-    if (!hasTarget(path) && !(forwards && (path.rewrite ?? path.timeouts ?? limit) !== undefined)) continue
+    const changesRoute = concerns(path, 'rewrite') || concerns(path, 'timeouts') || limit !== undefined
+    if (!hasTarget(path) && !(forwards && changesRoute)) continue
     // A route that refuses or redirects may be what keeps clients from the servers behind it.
     const isNamed = path.before?.some((one) => routeNameIn(name, one) === parent?.route.name)
     if (
@@ -149,8 +152,8 @@ export function routesOn(site: SiteEntry, { listener, httpsPort }: Home, faults:
       continue
     }
     const route = pathRoute(site, path, source, limit)
-    const outer = site.rewriteResponse ?? listener.rewriteResponse
-    const isMounted = path.redirect === undefined && (hasTarget(path) || path.rewrite !== undefined)
+    const outer = inherit<RewriteResponse>('rewriteResponse', [listener, site, route])
+    const isMounted = path.redirect === undefined && (hasTarget(path) || concerns(path, 'rewrite'))
     const position = parent === undefined ? routes.length : routes.indexOf(parent)
     routes.splice(position, 0, {
       route: isMounted ? withPrefixInResponses(route, source, outer) : route,
@@ -188,10 +191,13 @@ function pathRoute(site: SiteEntry, path: EntryPath, source: Route, bodyLimit: n
   } else if (source.rewrite?.prefix !== undefined)
     route.rewrite = { ...source.rewrite, prefix: prefixOf(source.rewrite.prefix) + rest || '/' }
   // Every spelling goes to the same servers anyway, so each gets the path's limits.
-  else if (path.rewrite === undefined && (matchesAllPaths(source) || ignoresCase(source)))
+  else if (!concerns(path, 'rewrite') && (matchesAllPaths(source) || ignoresCase(source)))
     route.match = completed(shapes.match, { ignoreCase: true })
-  if (path.rewrite !== undefined) route = { ...withoutPathChanges(route), rewrite: path.rewrite }
-  if (path.timeouts !== undefined) route.timeouts = { ...source.timeouts, ...path.timeouts }
+  if (path.rewrite !== undefined) route = withoutPathChanges(route)
+  for (const name of ['rewrite', 'timeouts'].filter((one) => concerns(path, one))) {
+    const value = inherit<object>(name, [route, path]) ?? {}
+    route = Object.keys(value).length === 0 ? without(route, name) : { ...route, [name]: value }
+  }
   if (bodyLimit !== undefined) route.maxRequestBodyBytes = bodyLimit
   return route
 }

@@ -14,11 +14,11 @@ const renamed = (from: string, to: string) => (document: Fields): Fields =>
   Array.isArray(document.vips) && document.vips.some((vip) => from in vip)
     ? { ...document, vips: document.vips.map((vip) => withKey(vip, from, to)) }
     : document
-const steps: readonly Step[] = [{ up: renamed('description', 'label'), down: renamed('label', 'description') }]`
+const steps: readonly Step[] = [{ up: renamed('description', 'label'), down: renamed('label', 'description') }, `
 
 const edits = [
   ['/config/schema/document.ts', /(?<=export const Vip = [^]*?)description(?=: Description)/, 'label'],
-  ['/config/format/migrate.ts', 'const steps: readonly Step[] = []', step],
+  ['/config/format/migrate.ts', 'const steps: readonly Step[] = [', step],
 ]
 
 registerHooks({

@@ -2,7 +2,8 @@
  * Brings a document of any release to today's form: a revision, a scheduled change, a backup or a user's file. The rest
  * of the code knows only that form. Stored texts and their hashes never change. Pure.
  */
-import { isFields, type Fields } from '../values/fields.ts'
+import { isFields, without, type Fields } from '../values/fields.ts'
+import { keepingEffect, withoutClear } from './replaced-groups.ts'
 
 /** A step gets unvalidated input, which it must not change. It returns what needs no change as the same objects. */
 interface Step {
@@ -10,16 +11,38 @@ interface Step {
   readonly up: (document: Fields) => Fields
   /** Undoes `up` for nodes of the last release, until `haechi upgrade finish`. The next release deletes it. */
   readonly down?: (document: Fields) => Fields
+  /**
+   * For a step that keeps the effect of a form whose meaning has changed: the command level of the new meaning. Files have
+   * the new meaning, so only stored documents take the step, unless their `format` is at least this level.
+   */
+  readonly meaningLevel?: number
 }
 
 /** Oldest first. Loading puts keys in order and fills in defaults, so those need no `up`. */
-const steps: readonly Step[] = []
+const steps: readonly Step[] = [{ up: keepingEffect, down: withoutClear, meaningLevel: 12 }]
 
-export function migrate(document: unknown): unknown {
-  return isFields(document) ? steps.reduce((older, { up }) => up(older), document) : document
+/** A key of stored texts and backups, but of no loaded document. */
+const formatKey = 'format'
+
+const migrateFrom = (format: number, document: Fields): Fields =>
+  steps.reduce((older, { up, meaningLevel = Infinity }) => (format >= meaningLevel ? older : up(older)), document)
+
+/** For a revision, a scheduled change or a backup. */
+export function migrate(stored: unknown): unknown {
+  if (!isFields(stored)) return stored
+  const format = stored[formatKey]
+  return typeof format === 'number' ? migrateFrom(format, without(stored, formatKey)) : migrateFrom(0, stored)
 }
 
-/** Today's document with the fields that the last release knows. */
-export function downgrade<Document extends Fields>(document: Document): Document {
-  return steps.reduceRight<Fields>((newer, { down }) => down?.(newer) ?? newer, document) as Document
+/** For what a user has written. */
+export const migrateInput = (document: Fields): Fields => migrateFrom(Number.MAX_SAFE_INTEGER, document)
+
+/**
+ * Today's document as it is stored. It has a `format` only if `migrate` would otherwise change it.
+ * @param isUpgrading nodes of the last release must be able to load it
+ */
+export function storedForm<Document extends Fields>(document: Document, isUpgrading: boolean): Document {
+  if (isUpgrading) return steps.reduceRight<Fields>((newer, { down }) => down?.(newer) ?? newer, document) as Document
+  const needed = steps.findLast(({ up, meaningLevel }) => meaningLevel !== undefined && up(document) !== document)
+  return needed === undefined ? document : { ...document, [formatKey]: needed.meaningLevel }
 }

@@ -11,16 +11,18 @@ export interface FieldRule {
   readonly refuses?: true
   /** For a group of fields. */
   readonly fields?: Readonly<Record<string, FieldRule>>
-  /** For a list of named entries. */
+  /** For a list of named entries: the fields that name one, each with its default or null. */
+  readonly identifiedBy?: Readonly<Record<string, unknown>>
+  /** For such a list. Without it, an entry is replaced whole. */
   readonly entries?: FieldRule
 }
 
 /** The settings that are inherited field by field. */
 export const inheritedFields: Readonly<Record<string, FieldRule>> = {
-  rewriteResponse: {"by":"all","fields":{"location":{"default":[]},"cookieDomain":{"default":[]},"cookiePath":{"default":[]},"cookieSecure":{},"cookieHttpOnly":{},"cookieSameSite":{},"cookieFlags":{"entries":{"fields":{"name":{},"secure":{},"httpOnly":{},"sameSite":{}}}}}},
-  cache: {"by":"all","fields":{"enabled":{"inherited":false},"key":{"fields":{"query":{},"ignoreQuery":{},"headers":{},"cookies":{}}},"ttl":{},"heuristicFreshness":{},"staleWhileRevalidate":{"default":"0s"},"staleIfError":{"default":"1m"},"lockTimeout":{"default":"5s"},"allowAuthenticated":{"default":false}}},
+  rewriteResponse: {"by":"all","fields":{"location":{"default":[]},"cookieDomain":{"default":[]},"cookiePath":{"default":[]},"cookieSecure":{},"cookieHttpOnly":{},"cookieSameSite":{},"cookieFlags":{"identifiedBy":{"name":null},"entries":{"fields":{"name":{},"secure":{},"httpOnly":{},"sameSite":{}}}}}},
+  cache: {"by":"all","fields":{"enabled":{"inherited":false},"key":{"fields":{"query":{"overrides":["ignoreQuery"]},"ignoreQuery":{"overrides":["query"]},"headers":{},"cookies":{}}},"ttl":{},"heuristicFreshness":{},"staleWhileRevalidate":{"default":"0s"},"staleIfError":{"default":"1m"},"lockTimeout":{"default":"5s"},"allowAuthenticated":{"default":false}}},
   compression: {"by":"all","fields":{"enabled":{"inherited":false},"encodings":{"default":["zstd","br","gzip"]},"types":{"default":["text/*","application/json","application/*+json","application/x-ndjson","application/javascript","application/xml","application/*+xml","application/wasm","image/svg+xml","font/otf","font/ttf"]},"minBytes":{"default":1024},"gzipLevel":{"default":4},"brotliLevel":{"default":4},"zstdLevel":{"default":3},"backOff":{"default":true}}},
-  auth: {"by":"routes","fields":{"enabled":{"inherited":false},"provider":{"overrides":["claims"]},"claims":{"default":[],"entries":{"fields":{"name":{},"values":{"default":[]}}}}}},
+  auth: {"by":"routes","fields":{"enabled":{"inherited":false},"provider":{"overrides":["claims"]},"claims":{"default":[],"identifiedBy":{"name":null},"entries":{"fields":{"name":{},"values":{"default":[]}}}}}},
   cors: {"by":"all","fields":{"enabled":{"inherited":false},"origins":{"default":[]},"methods":{"default":["GET","HEAD","POST","PUT","PATCH","DELETE"]},"allowHeaders":{"default":["Authorization","Content-Type"]},"exposeHeaders":{"default":[]},"credentials":{"default":false},"preflightMaxAge":{"default":"10m"}}},
   waf: {"by":"all","fields":{"enabled":{"inherited":false},"mode":{"default":"block"},"ruleSet":{"overrides":["exclusions"]},"paranoiaLevel":{"default":1},"anomalyThreshold":{"default":5},"exclusions":{"default":[],"addsUp":true},"maxInspectedBytes":{"default":131072},"oversizedBody":{"default":"reject"},"maxArguments":{"default":1000},"inspectionTimeout":{"default":"5s"},"failurePolicy":{"default":"closed"}}},
   challenge: {"by":"routes","fields":{"enabled":{"inherited":false},"requests":{},"per":{"default":"1m"},"difficulty":{"default":18},"clearanceTime":{"default":"1h"},"exempt":{"default":[]}}},

@@ -13,9 +13,12 @@ export type Level = object
 /** The field of a level that names what it does not inherit, such as `rewrite.host`. */
 export const clearedBy = (level: Level): readonly string[] => (level as { clear?: readonly string[] }).clear ?? []
 
+/** `rewrite` for `rewrite.host`. */
+export const settingOf = (path: string): string => path.split('.')[0]!
+
 /** Whether a level sets a setting, or clears it or one of its fields. */
 export const concerns = (level: Level, name: string): boolean =>
-  (level as Fields)[name] !== undefined || clearedBy(level).some((path) => path.split('.')[0] === name)
+  (level as Fields)[name] !== undefined || clearedBy(level).some((path) => settingOf(path) === name)
 
 /**
  * The setting that holds at the last level, with its defaults. Undefined: no level has it.
@@ -38,7 +41,7 @@ export function writtenValue(name: string, levels: readonly (Level | undefined)[
     if (overriding.some((other) => changes(own[other], writtenValue(other, levels.slice(0, at))))) value = undefined
     for (const path of clearedBy(level)) {
       const [first, ...rest] = path.split('.')
-      if (first === name) value = cleared(value, rest)
+      if (first === name) value = cleared(inheritedFields[name]!, value, rest)
     }
     value = merged(inheritedFields[name]!, value, own[name])
   }
@@ -55,28 +58,42 @@ const overridingSettings = new Map(
 
 const changes = (own: unknown, outer: unknown): boolean => own !== undefined && !sameValue(own, outer)
 
-function cleared(value: unknown, [key, ...rest]: readonly string[]): unknown {
+/** `value` without the field at a path, and without the fields that this one overrides. */
+export function cleared({ fields }: FieldRule, value: unknown, [key, ...rest]: readonly string[]): unknown {
   if (key === undefined) return undefined
   if (!isFields(value) || value[key] === undefined) return value
-  return rest.length === 0 ? without(value, key) : { ...value, [key]: cleared(value[key], rest) }
+  const rule = fields?.[key] ?? {}
+  if (rest.length === 0) return without(value, key, ...(rule.overrides ?? []))
+  return { ...value, [key]: cleared(rule, value[key], rest) }
 }
 
-function merged(rule: FieldRule, outer: unknown, own: unknown): unknown {
-  if (outer === undefined || own === undefined) return own ?? outer
+/** Lays `own` over `outer`. Neither need be valid. What is not merged is not copied either. */
+export function merged(rule: FieldRule, outer: unknown, own: unknown): unknown {
+  if (own === undefined) return outer
   if (Array.isArray(outer) && Array.isArray(own)) return mergedList(rule, outer, own)
-  return isFields(outer) && isFields(own) ? mergedGroup(rule, outer, own) : own
+  return rule.fields !== undefined && isFields(outer) && isFields(own) ? mergedGroup(rule, outer, own) : own
 }
 
-/** A level's own entries come first, because the first match is used. */
-function mergedList({ addsUp, entries }: FieldRule, outer: readonly unknown[], own: readonly unknown[]): unknown {
-  if (addsUp) return [...outer, ...own.filter((entry) => !outer.some((other) => sameValue(entry, other)))]
-  if (entries === undefined) return own
-  const named = (list: readonly unknown[], entry: unknown): unknown =>
-    list.find((other) => (other as Fields)['name'] === (entry as Fields)['name'])
-  return [
-    ...own.map((entry) => merged(entries, named(outer, entry), entry)),
-    ...outer.filter((entry) => named(own, entry) === undefined),
-  ]
+/** What tells an entry from the others of its list. */
+export const identityOf = ({ identifiedBy = {} }: FieldRule, entry: unknown): string =>
+  Object.entries(identifiedBy)
+    .map(([key, usual]) => String((isFields(entry) ? entry[key] : undefined) ?? usual))
+    .join(' ')
+
+function mergedList(rule: FieldRule, outer: readonly unknown[], own: readonly unknown[]): unknown {
+  if (rule.identifiedBy === undefined)
+    return rule.addsUp ? [...outer, ...own.filter((entry) => !outer.some((other) => sameValue(entry, other)))] : own
+  const result = [...outer]
+  const positions = new Map(outer.map((entry, at) => [identityOf(rule, entry), at]))
+  for (const entry of own) {
+    const identity = identityOf(rule, entry)
+    const at = positions.get(identity)
+    if (at === undefined) result.push(entry)
+    else result[at] = merged(rule.entries ?? {}, outer[at], entry)
+    // A second entry of this name is appended, so that the validation finds it.
+    positions.delete(identity)
+  }
+  return result
 }
 
 interface Memo<Result> {
@@ -103,19 +120,18 @@ const mergedGroup = memoized(({ fields = {} }: FieldRule, outer: Fields, own: Fi
   const overridden = Object.entries(fields).flatMap(([key, rule]) =>
     changes(own[key], outer[key] ?? rule.default) ? (rule.overrides ?? []) : [],
   )
-  const result: Record<string, unknown> = {}
-  for (const [key, rule] of Object.entries(fields)) {
+  const values = Object.keys({ ...fields, ...own }).map((key) => {
+    const rule = fields[key] ?? {}
     const isInherited = rule.inherited !== false && !overridden.includes(key)
-    const value = merged(rule, isInherited ? outer[key] : undefined, own[key])
-    if (value !== undefined) result[key] = value
-  }
-  return result
+    return [key, merged(rule, isInherited ? outer[key] : undefined, own[key])]
+  })
+  return Object.fromEntries(values.filter(([, value]) => value !== undefined))
 })
 
 const withDefaults = memoized(({ fields = {} }: FieldRule, group: Fields): Fields => {
   const result: Record<string, unknown> = {}
   for (const [key, rule] of Object.entries(fields)) {
-    const value = group[key] ?? rule.default
+    const { [key]: value = rule.default } = group
     if (value !== undefined) result[key] = isFields(value) ? withDefaults(rule, value) : value
   }
   return sameValue(result, group) ? group : result

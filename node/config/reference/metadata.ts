@@ -29,6 +29,8 @@ export interface FieldMetadata {
   readonly appliesTo?: readonly string[]
   readonly secret?: true
   readonly operational?: true
+  /** The field is described as a listener has it, but is stored only if it was written: see inheritance/README.md. */
+  readonly inherits?: true
 }
 `
 
@@ -41,20 +43,23 @@ function typeOf({ anyOf, const: constant, type, format, pattern }: SchemaNode): 
 }
 
 function metadataOf({ path, name, schema, optional }: SchemaField): object {
+  const { completeForm } = annotationsOf(schema)
+  const { default: usual } = (completeForm ?? schema) as SchemaNode
   const { implied, unit, appliesTo, appliesToRoutes, secret, secretPart, operational } = annotationsOf(schema)
   const limits = schema.pattern === durationPattern ? durationLimits[name] : undefined
   return {
     type: typeOf(schema),
-    optional: optional || undefined,
+    optional: (optional && (completeForm === undefined || usual === undefined)) || undefined,
     min: limits === undefined ? schema.minimum : formatDuration(limits.minimumMs),
     max: limits === undefined ? schema.maximum : formatDuration(limits.maximumMs),
     choices: schema.const === undefined ? schema.anyOf?.map((choice) => choice.const) : [schema.const],
-    default: schema.default,
+    default: usual,
     implied,
     unit,
     appliesTo: path === `/listeners/[]/routes/[]/${name}` ? appliesToRoutes : appliesTo,
     secret: (secret !== undefined && secretPart === undefined) || undefined,
     operational: operational && true,
+    inherits: completeForm && true,
   }
 }
 
@@ -137,6 +142,7 @@ function ruleOf(schema: SchemaNode, name: string): object {
     addsUp,
     refuses,
     fields: properties && Object.fromEntries(Object.entries(properties).map(([key, one]) => [key, ruleOf(one, key)])),
+    identifiedBy: items?.properties?.['name'] && { name: null },
     entries: items?.properties?.['name'] && ruleOf(items, name),
   }
 }
@@ -171,7 +177,9 @@ export interface FieldRule {
   readonly refuses?: true
   /** For a group of fields. */
   readonly fields?: Readonly<Record<string, FieldRule>>
-  /** For a list of named entries. */
+  /** For a list of named entries: the fields that name one, each with its default or null. */
+  readonly identifiedBy?: Readonly<Record<string, unknown>>
+  /** For such a list. Without it, an entry is replaced whole. */
   readonly entries?: FieldRule
 }
 

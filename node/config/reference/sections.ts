@@ -1,4 +1,5 @@
 /** A section for each object of the schema. Fields that several objects share are described in one of them. Pure. */
+import { annotationsOf } from '../schema/base/parts.ts'
 import type { SchemaNode } from '../schema/complete.ts'
 import { ConfigurationDocument } from '../schema/document.ts'
 import { defaultAndMeaning, escaped, typeText } from './cells.ts'
@@ -141,7 +142,8 @@ function signatureOf(node: SchemaNode): string {
 
 function rowsOf(node: SchemaNode, anchorOf: (inner: SchemaNode) => string): Rows {
   return new Map(
-    Object.entries(node.properties!).map(([key, child]) => {
+    Object.entries(node.properties!).map(([key, written]) => {
+      const child = completeFormOf(written)
       const inner = child.items ?? child
       const type = typeText(child, key, inner.properties === undefined ? '' : anchorOf(inner))
       const isRequired = node.required?.includes(key) === true && child.default === undefined
@@ -185,15 +187,18 @@ function innerObjects(path: readonly string[]): (readonly string[])[] {
 /** `pools[].hash`. */
 function pathText(path: readonly string[]): string {
   return path
-    .map((key, at) => (nodeAt(path.slice(0, at + 1)) === nodeAt(path.slice(0, at)).properties![key] ? key : `${key}[]`))
+    .map((key, at) => (nodeAt(path.slice(0, at)).properties![key]!.items === undefined ? key : `${key}[]`))
     .join('.')
 }
+
+/** A level that inherits has the same fields, and their defaults hold if no level sets them. */
+const completeFormOf = (node: SchemaNode): SchemaNode => annotationsOf(node).completeForm ?? node
 
 function nodeAt(path: readonly string[]): SchemaNode {
   let node = ConfigurationDocument as unknown as SchemaNode
   for (const key of path) {
     const child = node.properties![key]!
-    node = child.items ?? child
+    node = completeFormOf(child.items ?? child)
   }
   return node
 }

@@ -51,10 +51,10 @@ export function checkRewrites(
   for (const [index, { name }] of rewriteResponse.cookieFlags?.entries() ?? [])
     claimName(cookies, name.toLowerCase(), `${field}/rewriteResponse/cookieFlags/${index}`, out)
   for (const side of ['from', 'to'] as const) {
-    for (const [index, rule] of rewriteResponse.location.entries())
+    for (const [index, rule] of rewriteResponse.location?.entries() ?? [])
       checkParsed(parseTemplate(rule[side]), `${field}/rewriteResponse/location/${index}/${side}`, hasRequestIds, out)
     for (const list of ['cookieDomain', 'cookiePath'] as const) {
-      for (const [index, rule] of rewriteResponse[list].entries()) {
+      for (const [index, rule] of rewriteResponse[list]?.entries() ?? []) {
         if (rule[side].includes(';'))
           out.add(`${field}/rewriteResponse/${list}/${index}/${side}`, rulesMessages.cookieSemicolon())
       }

@@ -2,6 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import type { Message } from '../../../messages/message.ts'
+import { inherit } from '../inheritance/inherit.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { SitePath, SitePolicy } from '../schema/site.ts'
 import { isEnabled, siteGuardNames } from '../values/guards.ts'
@@ -65,12 +66,16 @@ function triesToRelax(guard: Guard, path: SitePath, outer: readonly Settings[]):
   const lifted = outer.findLastIndex(
     (one) => one.except?.includes(guard) && withSlash(path.path).startsWith(withSlash(one.path!)),
   )
-  return outer.some((settings, at) => at >= lifted && isEnabled(settings[guard]) && isWeaker(guard, path, settings))
+  return outer.some(
+    (settings, at) => at >= lifted && isEnabled(settings[guard]) && isWeaker(guard, path, outer.slice(0, at + 1)),
+  )
 }
 
-function isWeaker(guard: Guard, own: Settings, other: Settings): boolean {
+/** Compares a setting with that of the last of `levels`. */
+function isWeaker(guard: Guard, own: Settings, levels: readonly Settings[]): boolean {
+  const other = levels.at(-1)!
   if (!isEnabled(own[guard])) return true
   if (guard === 'maxRequestBodyBytes') return own[guard]! > other[guard]!
   if (guard === 'scripts') return own[guard]!.length === 0 && other[guard]!.length > 0
-  return guard === 'waf' && own.waf!.mode !== 'block' && other.waf!.mode === 'block'
+  return guard === 'waf' && own.waf!.mode === 'detect' && inherit<Settings['waf']>('waf', levels)?.mode === 'block'
 }

@@ -71,7 +71,7 @@ export function ownTemplates(owner: Listener | Route | SitePart['owner'], field:
     for (const [index, { value, variables }] of owner.headers?.[list].entries() ?? [])
       if (variables === true) add(value, `headers/${list}/${index}/value`)
   }
-  for (const [index, rule] of owner.replace?.rules.entries() ?? []) add(rule.with, `replace/rules/${index}/with`)
+  for (const [index, rule] of owner.replace?.rules?.entries() ?? []) add(rule.with, `replace/rules/${index}/with`)
   if ('routes' in owner) {
     for (const [index, { value }] of owner.accessLog?.fields?.entries() ?? [])
       add(value, `accessLog/fields/${index}/value`)

@@ -39,10 +39,9 @@ import {
   Address,
   AdminState,
   annotated,
-  disabling,
   closed,
   Description,
-  oneLinePattern,
+  disabling,
   Duration,
   durationPattern,
   httpProtocols,
@@ -50,6 +49,7 @@ import {
   Name,
   NameOf,
   namePattern,
+  oneLinePattern,
   OneOf,
   OptionalField,
   pathPattern,
@@ -401,11 +401,12 @@ export const ConfigurationDocument = Type.Object(
     ...documentDnsFields,
     ...featureSections,
     console: Type.Optional(ConsoleSettings),
-    servers: Type.Optional(
+    servers: OptionalField(
       Type.Array(Server, {
         maxItems: 4096,
         description: 'Servers that are drained or disabled in all pools. Left out: none.',
       }),
+      { identifiedBy: ['address'] },
     ),
     ...documentSiteFields,
     ...documentSecretDateFields,

@@ -1,6 +1,7 @@
 /** Configuration schema for HTTP messages: Via, body limits, error pages, response rewrites, connection reuse. */
 import Type, { type Static } from 'typebox'
 import { FieldName, ReplyHeaders } from './base/headers.ts'
+import { inheriting } from './base/inheriting.ts'
 import { bodyPattern } from './base/health.ts'
 import {
   annotated,
@@ -145,7 +146,7 @@ export const routeHttpFields = {
     guard: 'request',
     appliesToRoutes: ['pool'],
   }),
-  rewriteResponse: OptionalField(RewriteResponse, { appliesToRoutes: ['pool'], inheritedBy: 'all' }),
+  rewriteResponse: annotated(inheriting(RewriteResponse), { appliesToRoutes: ['pool'], inheritedBy: 'all' }),
   rewriteRedirects: OptionalField(
     Type.Boolean({
       description:

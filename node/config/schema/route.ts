@@ -9,6 +9,7 @@ import { HeaderEdits, statusPattern } from './base/headers.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
 import { routeHttpFields } from './http.ts'
 import { retryGrpcFields } from './http2.ts'
+import { Clear, filtersInheriting } from './base/inheriting.ts'
 import { routeLimitFields } from './base/limits.ts'
 import {
   annotated,
@@ -266,8 +267,9 @@ export const Route = Type.Object(
     retries: OptionalField(Retries, { appliesToRoutes: ['pool'] }),
     ...routeLimitFields,
     ...routeHttpFields,
-    ...filterFields,
+    ...filtersInheriting(filterFields, ['all', 'routes']),
     ...ofFeatures('route'),
+    clear: annotated(Clear, { appliesToRoutes: httpRoutes }),
   },
   { ...closed, description: 'A routing rule. The first matching route is used.' },
 )

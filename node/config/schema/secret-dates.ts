@@ -1,7 +1,7 @@
 /** Configuration schema for the expiry dates that operators note for secrets. */
 import Type from 'typebox'
 import { expiryMessages } from '../../../messages/en/expiry.ts'
-import { closed } from './base/parts.ts'
+import { closed, OptionalField } from './base/parts.ts'
 
 const pathPattern = '^[^\\x00-\\x20\\x7f/][^\\x00-\\x1f\\x7f]*$'
 /** A day that exists, as part of a pattern. */
@@ -33,10 +33,11 @@ const SecretDate = Type.Object(
 )
 
 export const documentSecretDateFields = {
-  secretDates: Type.Optional(
+  secretDates: OptionalField(
     Type.Array(SecretDate, {
       maxItems: 1000,
       description: 'Expiry dates of secrets that do not show theirs. Each warns two weeks ahead. Left out: none.',
     }),
+    { identifiedBy: ['path'] },
   ),
 }

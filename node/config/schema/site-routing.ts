@@ -1,29 +1,21 @@
 /** Configuration schema for where a site listens, and where its requests go. `../expansion/` turns it into objects. */
-import Type, { type Static, type TObject, type TProperties, type TSchema } from 'typebox'
+import Type, { type Static, type TObject, type TProperties } from 'typebox'
+import { amended, inheritingFields } from './base/inheriting.ts'
 import { Address, annotated, closed, Name, NameOf, OptionalField, routeHostPattern, Switch } from './base/parts.ts'
 import { ofFeatures } from './feature-fields.ts'
 import { Member, Pool } from './pool.ts'
 import { Route } from './route.ts'
 
-/** A copy with other keywords. Unlike a spread, it keeps the annotations. */
-function amended<Schema extends TSchema>(schema: Schema, keywords: object): Schema {
-  const descriptors: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(schema)
-  for (const [key, value] of Object.entries(keywords))
-    if (value === undefined) Reflect.deleteProperty(descriptors, key)
-    else descriptors[key] = { value, enumerable: true, configurable: true, writable: true }
-  return Object.defineProperties({}, descriptors) as Schema
-}
-
 type Optional<Properties extends TProperties> = { [Name in keyof Properties]: Type.TOptional<Properties[Name]> }
 
 /** The same fields, but optional and without defaults, so that a site stores only what its author wrote. */
-const inheritable = <Properties extends TProperties>(properties: Properties): Optional<Properties> =>
+const withoutDefaults = <Properties extends TProperties>(properties: Properties): Optional<Properties> =>
   Object.fromEntries(
     Object.entries(properties).map(([name, schema]) => [name, Type.Optional(amended(schema, { default: undefined }))]),
   ) as Optional<Properties>
 
 const partial = <Properties extends TProperties>({ properties }: TObject<Properties>, description: string) =>
-  Type.Optional(Type.Object(inheritable(properties), { ...closed, description }))
+  Type.Optional(Type.Object(withoutDefaults(properties), { ...closed, description }))
 
 // A discovered pool, and one for xDS or RDP clients, is an object of its own.
 const {
@@ -45,7 +37,7 @@ const balance = annotated(Pool.properties.balance, { overrides: ['hash'] })
 
 /** Two names differ from those of a pool, because a site has `maintenance`, and `tls` would suggest that of its clients. */
 const poolSettings = {
-  ...inheritable({ ...otherPoolFields, balance }),
+  ...withoutDefaults({ ...otherPoolFields, balance }),
   healthCheck: partial(
     healthCheck,
     'As in a pool, with other defaults: every 5 s, and every second while a server is down, a request for `/` with the site’s first host must get a status below 500 within 5 s. With a `path`, the status must be 200 to 399.',
@@ -98,7 +90,8 @@ const targetFields = { ...serverFields, pools, split, redirect, rewrite, timeout
 export const inheritedTargetFields = { rewrite, timeouts, ...inheritedPoolSettings }
 
 export const pathRoutingFields = {
-  ...targetFields,
+  ...(targetFields as Omit<typeof targetFields, keyof typeof inheritedPoolSettings>),
+  ...inheritingFields(inheritedPoolSettings),
   before: Type.Optional(
     Type.Array(Name, {
       maxItems: 16,

@@ -1,6 +1,7 @@
 /** Configuration schema for sites, and for their policy, which holds whichever listener or route serves them. */
 import Type, { type Static } from 'typebox'
 import { HeaderEdits } from './base/headers.ts'
+import { Clear, filtersInheriting } from './base/inheriting.ts'
 import { routeLimitFields } from './base/limits.ts'
 import {
   annotated,
@@ -28,7 +29,7 @@ const policyFields = {
   ),
   headers: Type.Optional(HeaderEdits),
   rewriteResponse: routeHttpFields.rewriteResponse,
-  ...filterFields,
+  ...filtersInheriting(filterFields, ['all']),
 }
 
 const pathNameFields = {
@@ -55,6 +56,7 @@ const pathPolicyFields = {
     }),
   ),
   ...policyFields,
+  clear: Clear,
 }
 
 /** A path without its target. */
@@ -96,6 +98,7 @@ const sitePolicyFields = {
     }),
   ),
   ...policyFields,
+  clear: Clear,
   errorPages: Type.Optional(
     Type.Array(ErrorPage, {
       maxItems: 16,

@@ -2,6 +2,8 @@
  * The policy of one request as a list of layers: each matching site, and after it each of its matching paths.
  * `../filters/resolve.ts` combines them with the listener and the route. Pure; workers load it.
  */
+import { inheritedFields } from '../inheritance/fields.ts'
+import { clearedBy, settingOf } from '../inheritance/inherit.ts'
 import type { SitePath, SitePolicy } from '../schema/site.ts'
 import { isEnabled, siteGuardNames } from '../values/guards.ts'
 import { perPart } from '../values/per-part.ts'
@@ -47,7 +49,8 @@ export const partsOf = (site: SitePolicy): PolicySettings[] => [site, ...(site.p
 
 /** Whether a site or path has more than its names. */
 export const hasSettings = (part: PolicySettings): boolean =>
-  Object.keys(part).some((key) => key === 'except' || !structuralKeys.has(key))
+  Object.keys(part).some((key) => key === 'except' || (key !== 'clear' && !structuralKeys.has(key))) ||
+  clearedBy(part).some((path) => inheritedFields[settingOf(path)]?.by === 'all')
 
 export const hasPolicy = perPart((site: SitePolicy): boolean => partsOf(site).some(hasSettings))
 

@@ -3,6 +3,7 @@
  * leave this the same, and so keep the listeners' plans. Pure.
  */
 import type { Steps } from '../../base/slices/steps.ts'
+import { concerns } from '../inheritance/inherit.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { partsOf } from './policy.ts'
 import { isEnabled } from '../values/guards.ts'
@@ -48,7 +49,10 @@ export function needsOf(site: SitePolicy): SiteNeeds {
     rateKeys: parts.flatMap(({ rateLimit: { header = '', value } = {} }) =>
       header === '' && value === undefined ? [] : { header: header.toLowerCase(), value },
     ),
-    cacheKeys: parts.flatMap(({ cache }) => (isEnabled(cache) ? { key: cache?.key } : [])),
+    cacheKeys: parts.flatMap((part) => {
+      const { enabled, key } = part.cache ?? {}
+      return concerns(part, 'cache') && (enabled !== false || key !== undefined) ? { key } : []
+    }),
   }
 }
 

@@ -4,6 +4,7 @@ import { DiskCache, diskPatternText } from './disk-schema.ts'
 import { cacheStoreDefaults, defaultWarmRequestsPerSecond } from './values.ts'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import {
+  annotated,
   closed,
   ClosedObject,
   Duration,
@@ -23,13 +24,19 @@ const Names = (pattern: string, description: string) =>
 
 const Key = Type.Object(
   {
-    query: Names(
-      printablePattern,
-      'Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache, unless a rewrite sets the query or a script uses it. A name that ends in `*` is a prefix. Left out: all.',
+    query: annotated(
+      Names(
+        printablePattern,
+        'Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache, unless a rewrite sets the query or a script uses it. A name that ends in `*` is a prefix. Left out: all.',
+      ),
+      { overrides: ['ignoreQuery'] },
     ),
-    ignoreQuery: Names(
-      printablePattern,
-      'Query parameters that are not part of the key, such as `utm_*`. The member still gets the whole query.',
+    ignoreQuery: annotated(
+      Names(
+        printablePattern,
+        'Query parameters that are not part of the key, such as `utm_*`. The member still gets the whole query.',
+      ),
+      { overrides: ['query'] },
     ),
     headers: Names(headerNamePattern, 'Request headers whose values are part of the key.'),
     cookies: Names(headerNamePattern, 'Cookies whose values are part of the key.'),

@@ -51,7 +51,10 @@ export const listsSchema = {
         description:
           'Lists that the leader downloads for the cluster, through the outbound proxy. Only administrators can change this.',
       }),
-      { administratorOnly: { forbidden: listsMessages.forbidden(), skipped: listsMessages.scheduleForbidden() } },
+      {
+        identifiedBy: ['accessList', 'authority'],
+        administratorOnly: { forbidden: listsMessages.forbidden(), skipped: listsMessages.scheduleForbidden() },
+      },
     ),
   },
   patternText: { [urlPattern]: listsMessages.url() },

@@ -83,8 +83,9 @@ const Snmp = Type.Object(
     users: Type.Optional(Type.Array(User, { maxItems: 16, description: 'SNMPv3 users.' })),
     location: Text('The value of sysLocation.'),
     contact: Text('The value of sysContact.'),
-    receivers: Type.Optional(
+    receivers: OptionalField(
       Type.Array(Receiver, { maxItems: 8, description: 'They get alarms and VIP moves as traps or informs.' }),
+      { identifiedBy: ['address', 'port'] },
     ),
     minimumSeverity: OptionalField(
       OneOf(['info', 'warning', 'critical'], {

@@ -33,7 +33,7 @@ for (const [route, host, expected] of [
   ['wildcard', 'a.many.test', ['routes/3/wafExclusions a.many.test']],
   ['any', 'a.test', ['routes/4/wafExclusions a.test']],
   ['', 'c.test', ['defaultPoolWafExclusions c.test']],
-  [undefined, 'db.test', ['waf/exclusions db.test', 'routes/0/waf/exclusions db.test']],
+  [undefined, 'db.test', ['waf/exclusions db.test']],
   [undefined, undefined, ['waf/exclusions']],
 ]) {
   test(`route ${JSON.stringify(route)} and host ${host} go to ${expected.join(' and ')}, once`, (t) => {
@@ -46,6 +46,14 @@ for (const [route, host, expected] of [
     t.deepEqual(withExclusion(document, wanted), document)
   })
 }
+
+test('an exclusion for a host also goes to the routes that do not inherit those of the listener', (t) => {
+  for (const own of [{ waf: {}, clear: ['waf.exclusions'] }, { waf: { ruleSet: 'other' } }]) {
+    const exclusion = { rule: 1, host: 'db.test' }
+    const [listener] = withExclusion(withRoute(own).document, { listener: 'web', exclusion }).listeners
+    t.deepEqual([listener.waf.exclusions, listener.routes[0].waf.exclusions], [[exclusion], [exclusion]])
+  }
+})
 
 test('an exclusion that would have no effect is refused', (t) => {
   const add = (route: string | undefined, host?: string, listener?: object) =>

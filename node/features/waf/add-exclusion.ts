@@ -12,7 +12,7 @@ import { mayServe } from './exclusion-host.ts'
 import { wafMessages } from './messages/en.ts'
 import type { WafExclusion } from './schema.ts'
 import { added, storedEdit, withSiteExclusions } from './site-entry.ts'
-import { hasWafException, siteWafsAt, wafsOfSite, withSiteWafs } from './site-settings.ts'
+import { hasWafException, inheritsExclusions, wafPartsAt, wafsOfSite, withSiteWafs } from './site-settings.ts'
 
 type Route = Listener['routes'][number]
 
@@ -66,12 +66,11 @@ function inEntry(
   const outer = expansion.document.listeners.flatMap((listener) =>
     listener.routes
       .filter((route) => route.redirect === undefined && originOf(expansion, route)?.site === name)
-      .map((route) => route.waf ?? listener.waf)
-      .filter(isEnabled),
+      .filter((route) => isEnabled(route.waf ?? listener.waf)),
   )
   if (outer.length === 0 && !hasWaf(entry)) return fieldProblem('/site', wafMessages.notEnabled({ name }))
-  const isCovered = (one: typeof waf): boolean =>
-    isEnabled(waf) && !hasWafException(entry) && waf!.ruleSet === one!.ruleSet
+  const isCovered = (route: Route): boolean =>
+    isEnabled(waf) && !hasWafException(entry) && inheritsExclusions(entry, route)
   const next = inSites(expansion.stored, [entry], exclusion)
   return outer.every(isCovered) ? next : withSiteExclusions(next, name, [exclusion])
 }
@@ -88,13 +87,21 @@ function inExpanded(document: ConfigurationDocument, wanted: WafExclusionRequest
       : route === ''
         ? forDefaultPool(document, listener, exclusion)
         : forRoute(document, listener, route, exclusion)
-  // A site's WAF replaces the listener's, so an exclusion for one of its hosts belongs there too.
+  // An exclusion for one of a site's hosts belongs there too, if the site does not inherit it.
   const host = route === undefined ? exclusion.host?.toLowerCase() : undefined
-  const sites = host === undefined ? [] : siteIndexOf(document.sites).covering(host, name).filter(hasWaf)
+  const sites =
+    host === undefined
+      ? []
+      : siteIndexOf(document.sites)
+          .covering(host, name)
+          .filter((one) => hasWaf(one) && !inheritsAll(listener, one))
   const next = inSites(document, sites, exclusion)
   if ('field' in changed) return sites.length === 0 ? changed : next
   return { ...next, listeners: document.listeners.map((one) => (one === listener ? changed : one)) }
 }
+
+const inheritsAll = (listener: Listener, site: SitePolicy): boolean =>
+  isEnabled(listener.waf) && [site, ...(site.paths ?? [])].every((part) => inheritsExclusions(listener, part))
 
 const hasWaf = (site: SitePolicy): boolean => wafsOfSite(site).length > 0
 
@@ -141,10 +148,13 @@ function inOwnWaf<Owner extends Listener | Route>(owner: Owner, exclusion: WafEx
   return { ...owner, waf: { ...owner.waf, exclusions: added(owner.waf!.exclusions, exclusion) } }
 }
 
-/** An exclusion for a host is for all routes of that site, so also for those that have their own `waf`. */
+/** An exclusion for a host is for all routes of that site, so also for those that do not inherit it. */
 function forListener(listener: Listener, exclusion: WafExclusion): Listener | Problem {
   const host = exclusion.host?.toLowerCase()
-  const isOfSite = ({ waf, hosts }: Route): boolean => isEnabled(waf) && hosts.some((one) => one.toLowerCase() === host)
+  const isOfSite = (route: Route): boolean =>
+    isEnabled(route.waf) &&
+    route.hosts.some((one) => one.toLowerCase() === host) &&
+    !(isEnabled(listener.waf) && inheritsExclusions(listener, route))
   if (!isEnabled(listener.waf) && !listener.routes.some(isOfSite)) return notEnabled('/listener', listener)
   const routes = listener.routes.map((route) => (isOfSite(route) ? inOwnWaf(route, exclusion) : route))
   return { ...(isEnabled(listener.waf) ? inOwnWaf(listener, exclusion) : listener), routes }
@@ -155,7 +165,7 @@ function forDefaultPool(
   listener: Listener,
   exclusion: WafExclusion,
 ): Listener | Problem {
-  if (!isEnabled(listener.waf) && siteWafsAt(document, listener).length === 0) return notEnabled('/listener', listener)
+  if (!isEnabled(listener.waf) && wafPartsAt(document, listener).length === 0) return notEnabled('/listener', listener)
   return { ...listener, defaultPoolWafExclusions: added(listener.defaultPoolWafExclusions, exclusion) }
 }
 
@@ -168,7 +178,7 @@ function forRoute(
 ): Listener | Problem {
   const route = listener.routes.find((one) => one.name === name)
   if (route === undefined) return fieldProblem('/route', wafMessages.noRoute({ name }))
-  if (!isEnabled(route.waf ?? listener.waf) && siteWafsAt(document, listener, route).length === 0)
+  if (!isEnabled(route.waf ?? listener.waf) && wafPartsAt(document, listener, route).length === 0)
     return route.waf === undefined ? notEnabled('/listener', listener) : notEnabled('/route', route)
   if (!mayServe(route.hosts, wanted))
     return fieldProblem('/exclusion/host', wafMessages.hostNotServed({ host: wanted.host! }))

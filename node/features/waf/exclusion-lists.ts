@@ -1,9 +1,10 @@
 /** The lists of exclusions in a document. */
+import { concerns } from '../../config/inheritance/inherit.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf, type FilterPlace, type SettingsOf } from '../../config/schema/filter-settings.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import type { WafExclusion } from './schema.ts'
-import { siteWafsAt } from './site-settings.ts'
+import { wafPartsAt } from './site-settings.ts'
 
 export type ExclusionList = FilterPlace & {
   readonly exclusions: readonly WafExclusion[]
@@ -17,21 +18,21 @@ export type ExclusionList = FilterPlace & {
 
 /** Those of every `waf` that is on, then all `defaultPoolWafExclusions` and `wafExclusions`. */
 export function exclusionLists(document: ConfigurationDocument): ExclusionList[] {
-  const lists: ExclusionList[] = usesOf(document, 'waf').map((use) => ({
-    ...use,
-    exclusions: use.settings.exclusions,
-    field: `${use.field}/exclusions`,
-    ruleSets: [use.settings.ruleSet ?? ''],
+  const uses = usesOf(document, 'waf')
+  const ruleSetsOf = (found: typeof uses): string[] => [...new Set(found.map(({ settings }) => settings.ruleSet ?? ''))]
+  const byOwner = Map.groupBy(uses, ({ path, site, route, listener }) => path ?? site ?? route ?? listener)
+  const lists: ExclusionList[] = [...byOwner].map(([owner, found]) => ({
+    ...found[0]!,
+    exclusions: owner.waf?.exclusions ?? [],
+    field: `${found[0]!.field}/exclusions`,
+    ruleSets: ruleSetsOf(found),
   }))
   for (const [i, listener] of document.listeners.entries()) {
     const add = (field: string, exclusions: readonly WafExclusion[], route?: ExclusionList['route']): void => {
-      const waf = route?.waf ?? listener.waf
-      const all = [
-        ...(waf === undefined || waf.enabled === false ? [] : [waf]),
-        ...siteWafsAt(document, listener, route),
-      ]
-      const ruleSets = [...new Set(all.map(({ ruleSet = '' }) => ruleSet))]
-      lists.push({ exclusions, field: `/listeners/${i}/${field}`, listener, route, settings: all[0], ruleSets })
+      const own = route !== undefined && concerns(route, 'waf') ? route : listener
+      const all = [own, ...wafPartsAt(document, listener, route)].flatMap((owner) => byOwner.get(owner) ?? [])
+      const [settings, ruleSets] = [all[0]?.settings, ruleSetsOf(all)]
+      lists.push({ exclusions, field: `/listeners/${i}/${field}`, listener, route, settings, ruleSets })
     }
     const { defaultPoolWafExclusions, routes } = listener
     if (defaultPoolWafExclusions !== undefined) add('defaultPoolWafExclusions', defaultPoolWafExclusions)

@@ -2,12 +2,12 @@ import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
 import { sitesSharingWaf } from './exclusion-reach.ts'
 
-test('the sites that share a listener’s WAF are counted without aliases, redirects and routes with their own', (t) => {
+test('the sites that share a listener’s WAF are counted without aliases, redirects and routes that clear its exclusions', (t) => {
   const routes = [
     { name: 'api', hosts: ['shop.example'], paths: ['/api'], pool: 'a' },
     { name: 'shop', hosts: ['shop.example', 'www.shop.example'], pool: 'a' },
-    { name: 'blog', hosts: ['blog.example'], pool: 'a' },
-    { name: 'wiki', hosts: ['wiki.example'], pool: 'a', waf: {} },
+    { name: 'blog', hosts: ['blog.example'], pool: 'a', waf: {} },
+    { name: 'wiki', hosts: ['wiki.example'], pool: 'a', clear: ['waf.exclusions'] },
     { name: 'old', hosts: ['old.example'], redirect: { scheme: 'https' } },
   ]
   const listeners = [{ name: 'web', address: '127.0.0.1', port: 80, waf: {}, routes }]

@@ -10,6 +10,7 @@ import { inSlices } from '../../base/slices/slices.ts'
 import { mapSteps } from '../../base/slices/steps.ts'
 import { withOpenedPasswords } from '../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
+import { storedForm } from '../../config/format/migrate.ts'
 import { chunksOf, type PackedFile } from '../../state/uploads/uploads.ts'
 import { fileLimits, readFileDescription, sizeOf } from '../../state/files.ts'
 import { readCertificate } from '../../state/certificates.ts'
@@ -92,7 +93,12 @@ export async function contentOf(
     unreadable.push(`certificate ${certificate.name}`)
     return []
   })
-  const document = withOpenedPasswords(state.document, sealer, () => unreadable.push('a password of the configuration'))
+  const toSave = (one: typeof state.document, secret: string): typeof state.document =>
+    storedForm(
+      withOpenedPasswords(one, sealer, () => unreadable.push(secret)),
+      state.level < commandLevel,
+    )
+  const document = toSave(state.document, 'a password of the configuration')
   // Without these, a user with a second factor could sign in with only the password after a restore.
   const secondFactors = state.users.flatMap(({ name }): object[] => {
     const factor = state.secondFactor(name)
@@ -102,7 +108,7 @@ export async function contentOf(
     return [{ ...factor, sealedSecret: undefined, secret: Buffer.from(secret ?? []).toString('base64') }]
   })
   const schedules = schedulesToSave(state.schedules, state.document, state, (planned) =>
-    withOpenedPasswords(planned, sealer, () => unreadable.push('a password of a scheduled change')),
+    toSave(planned, 'a password of a scheduled change'),
   )
   const content = {
     document,

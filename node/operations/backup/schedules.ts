@@ -8,7 +8,7 @@ import type { Steps } from '../../base/slices/steps.ts'
 import { keepManaged } from '../../config/change/managed.ts'
 import { mergeDocuments } from '../../config/change/rebase.ts'
 import { loadSteps } from '../../config/load.ts'
-import { migrate } from '../../config/format/migrate.ts'
+import { migrate, storedForm } from '../../config/format/migrate.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { checkSteps } from '../../config/validate.ts'
@@ -35,7 +35,7 @@ export function* schedulesToSave(
   let room = 2 * stateLimits.scheduleCharacters
   for (const { text, hash: _hash, baseRevision, ...schedule } of schedules) {
     const loaded = yield* loadSteps(text, active)
-    const planned = loaded.ok ? loaded.document : (JSON.parse(text) as ConfigurationDocument)
+    const planned = loaded.ok ? loaded.document : (migrate(JSON.parse(text)) as ConfigurationDocument)
     const base = room > 0 ? history.findRevision(baseRevision)?.document : undefined
     yield
     const merged = base && mergeDocuments(base, planned, active)
@@ -74,6 +74,8 @@ interface ScheduleTarget {
   /** The document after the restore. */
   readonly document: ConfigurationDocument
   readonly seal: Transform
+  /** The cluster may have nodes of the last release. */
+  readonly isUpgrading: boolean
   readonly nowEpochMs: number
   /** What is left of the restore's log entry. */
   readonly roomBytes: number
@@ -121,7 +123,7 @@ function* restoredSchedule(saved: SavedSchedule, target: ScheduleTarget): Steps<
   const checked = yield* checkSteps(migrate(document), target.document)
   if (!checked.ok) return undefined
   yield
-  const text = canonicalText(target.seal(checked.document))
+  const text = canonicalText(storedForm(target.seal(checked.document), target.isUpgrading))
   const obstacle = saved.dueEpochMs <= target.nowEpochMs ? restoreMessages.overdue() : target.denialOf(saved)
   return {
     ...rest,

@@ -6,7 +6,7 @@ import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { about } from '../../../messages/en/common.ts'
 import { messageAt, type Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import { downgrade } from '../../config/format/migrate.ts'
+import { migrate, storedForm } from '../../config/format/migrate.ts'
 import { loadSteps } from '../../config/load.ts'
 import { newerFields } from '../../config/levels.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
@@ -64,7 +64,18 @@ export function* entryOf(change: DocumentChange, active: Active, own: OwnProposa
       'invalid',
       about(newer.field, clusterMessages.needsLevel({ level: newer.level, current: active.level })),
     )
-  const stored = active.level < commandLevel ? downgrade(document) : document
+  const isUpgrading = active.level < commandLevel
+  const stored = storedForm(document, isUpgrading)
+  // Until the upgrade is finished, a text means what it means to the last release. This node must hold what the others load.
+  const loaded = isUpgrading ? migrate(stored) : document
+  if (loaded !== document) {
+    const result = yield* checkSteps(loaded, active.document)
+    if (!result.ok) {
+      const cause = clusterMessages.needsLevel({ level: commandLevel, current: active.level })
+      return verdict('invalid', about(result.problems[0]!.field, cause))
+    }
+    document = result.document
+  }
   own.last = { text: canonicalText(stored), document }
   // An outdated change is still proposed, because only the log can tell a conflict from a repeated request.
   const base = change.expectRevision === active.revision ? active : undefined

@@ -6,6 +6,7 @@ import { auditMessages, lines } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import type { Message } from '../../../messages/message.ts'
 import { diffDocuments } from '../../config/change/diff.ts'
+import { withFilledDefaults } from '../../config/format/replaced-groups.ts'
 import { loadSteps, readStored } from '../../config/load.ts'
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
@@ -22,6 +23,7 @@ import type { RevisionMeta } from '../revisions/history-records.ts'
 import type { Parts } from '../encoding/snapshot.ts'
 import type { Actor, Applied, DocumentChange, Revision, Submission, Verdict } from '../types.ts'
 import { storePersistenceNames } from '../persistence-names.ts'
+import { commandLevel } from '../level.ts'
 import { recordChange } from '../managers.ts'
 import { dropRemovedPools } from '../accounts/grants.ts'
 import { candidateOf, entryOf, firstProblem, type Candidate, type NextRevision, type OwnProposal } from './candidate.ts'
@@ -269,7 +271,9 @@ export class Configuration {
 
   #activate(document: ConfigurationDocument, manager?: string): void {
     const parts = this.#parts
-    if (manager !== undefined) recordChange(parts.managers, manager, this.document, document)
+    // During an upgrade, the same objects must count as changed on the nodes of both releases.
+    const compared = (one: ConfigurationDocument) => (parts.level < commandLevel ? withFilledDefaults(one) : one)
+    if (manager !== undefined) recordChange(parts.managers, manager, compared(this.document), compared(document))
     storePersistenceNames(parts, this.document, document)
     this.#loaded = { revision: this.revision, document }
     dropRemovedPools(parts, document)

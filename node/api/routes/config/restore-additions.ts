@@ -16,6 +16,7 @@ import { planRecords } from '../../../operations/backup/records.ts'
 import { planSchedules } from '../../../operations/backup/schedules.ts'
 import { requestAction } from '../../../operations/backup/signing-requests.ts'
 import { credentialOmissions, firstUserFactorOf, firstUserOf } from '../../../operations/backup/users.ts'
+import { commandLevel } from '../../../state/level.ts'
 import type { CommandOf } from '../../../state/encoding/command.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import { withSealedPasswords } from '../../../traffic/certificates/passwords.ts'
@@ -140,6 +141,7 @@ async function fullRestorePart(restoration: Restoration, others: readonly Part[]
   const { schedules, ...changes } = await inSlices(
     planSchedules(content.schedules, {
       present: state.schedules,
+      isUpgrading: state.level < commandLevel,
       document,
       nowEpochMs,
       seal: (planned) => withSealedPasswords(planned, document, directory),

@@ -5,6 +5,7 @@ import { Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { coded } from '../../../../messages/message.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
+import { migrate } from '../../../config/format/migrate.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { Schedule } from '../../../state/types.ts'
 import { precondition, submitAsCaller, baseOf, callerOf, commitAsCaller } from '../../core/change.ts'
@@ -43,7 +44,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     const { id, actor, atEpochMs, dueEpochMs, comment, baseRevision, refusal } = schedule
     const current = refusal === '' ? currentOf(schedule, context) : { reason: undefined }
     const base = state().findRevision(baseRevision)?.document
-    const after = 'document' in current ? current.document : (JSON.parse(schedule.text) as ConfigurationDocument)
+    const after = 'document' in current ? current.document : documentOf(schedule)
     const changes = diffDocuments(
       'document' in current ? state().document : (base ?? state().document),
       after,
@@ -85,7 +86,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const { id } = request.params
       const schedule = state().schedule(id)
       if (schedule === undefined) return problem(reply, 'not-found', apiMessages.noSchedule({ id }))
-      return { ...viewOf(schedule), document: JSON.parse(schedule.text) as ConfigurationDocument }
+      return { ...viewOf(schedule), document: documentOf(schedule) }
     },
   )
 
@@ -157,3 +158,5 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     },
   )
 }
+
+const documentOf = ({ text }: Schedule): ConfigurationDocument => migrate(JSON.parse(text)) as ConfigurationDocument

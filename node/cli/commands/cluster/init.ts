@@ -39,6 +39,7 @@ export async function initNode(options: InitOptions): Promise<{ readonly passwor
   const { initCluster, newClusterId } = await import('../../../../consensus/identity/identity.ts')
   const { encodeCommand } = await import('../../../state/encoding/command.ts')
   const { proposedOf } = await import('../../../state/revisions/proposed.ts')
+  const { storedForm } = await import('../../../config/format/migrate.ts')
   const { validateDocument } = await import('../../../config/validate.ts')
   const checked = validateDocument(options.document ?? {})
   if (!checked.ok) throw new Failure(problemText(checked.problems[0]!, 'the configuration').text)
@@ -62,7 +63,7 @@ export async function initNode(options: InitOptions): Promise<{ readonly passwor
         clusterId,
         user: { name: firstUser, role: 'administrator', passwordHash, mustChangePassword: true, generation: 1 },
         secrets: { sessionKey: randomBytes(32).toString('base64url') },
-        proposed: atOnce(proposedOf(checked.document)),
+        proposed: atOnce(proposedOf(checked.document, undefined, storedForm(checked.document, false))),
       }),
       // There is no older member that would have to understand it: a new cluster starts with all that this version has.
       encodeCommand({

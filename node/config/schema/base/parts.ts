@@ -117,12 +117,16 @@ export interface Annotations<Value = unknown> {
    * `routes`: on a site or path it is a guard of its own, which adds to the others.
    */
   readonly inheritedBy?: 'all' | 'routes'
+  /** Set by `inheriting`: the schema that has the defaults. */
+  readonly completeForm?: object
   /** false: a level that has the group around this field does not inherit the field. */
   readonly inherited?: false
   /** The fields beside it that a level does not inherit if it gives this field another value. */
   readonly overrides?: readonly string[]
   /** The entries of all levels hold together. For a switch: it is on if any level turns it on. */
   readonly addsUp?: true
+  /** For a list whose entries have no `name`: the fields that tell them apart, so that a part merges it too. */
+  readonly identifiedBy?: readonly string[]
   /** In a guard that consists of several checks: the field is one of them, and a route replaces only those that it sets. */
   readonly refuses?: true
   /** A value in a list of headers or the like. Viewers get a mask if the entry is named like a credential. */

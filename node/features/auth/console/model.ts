@@ -5,7 +5,7 @@ import { metadataAt, withDefaults } from '../../../../webui/src/draft/model/meta
 import { freeName, withOptional } from '../../../../webui/src/draft/model/operations.ts'
 import { changeSiteParts, siteUsers } from '../../../../webui/src/draft/model/sites.ts'
 
-type Filters = Pick<Listener, 'auth'>
+type Filters = Pick<ConfigurationDocument['listeners'][number]['routes'][number], 'auth'>
 type Providers = NonNullable<ConfigurationDocument['authProviders']>
 export type ProviderType = keyof Providers
 export type Provider = NonNullable<Providers[ProviderType]>[number]

@@ -2,6 +2,8 @@
  * A successful unsafe request removes what this node has stored for its URL (RFC 9111 §4.4), on any route. WebDAV also
  * changes a Destination, and the contents of collections.
  */
+import { concerns } from '../../../config/inheritance/inherit.ts'
+import { isEnabled } from '../../../config/values/guards.ts'
 import { ascii, equalsIgnoreCase } from '../../../traffic/proxy/http/message/bytes.ts'
 import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'
@@ -21,11 +23,13 @@ const formsByPlan = new WeakMap<ListenerPlan, UrlForms>()
 export function urlFormsOf(plan: ListenerPlan): UrlForms {
   let forms = formsByPlan.get(plan)
   if (forms === undefined) {
-    const used = [plan, ...plan.routes].flatMap(({ settings }) =>
-      settings.cache?.enabled === false ? [] : (settings.cache ?? []),
-    )
+    const levels = [plan, ...plan.routes].map(({ settings }) => settings).filter((level) => concerns(level, 'cache'))
+    const ofSites = plan.siteNeeds?.cacheKeys ?? []
+    const hasCache = ofSites.length > 0 || levels.some(({ cache }) => isEnabled(cache))
+    // A level that has turned the cache off still passes its key on.
+    const used = levels.filter(({ cache }) => hasCache && (cache?.enabled !== false || cache.key !== undefined))
     const keys = new Map(
-      [...used, ...(plan.siteNeeds?.cacheKeys ?? [])].map(({ key }) => [
+      [...used.map(({ cache }) => ({ key: cache?.key })), ...ofSites].map(({ key }) => [
         JSON.stringify([key?.query, key?.ignoreQuery]),
         key,
       ]),

@@ -2,6 +2,7 @@
  * The callback and logout paths of OIDC login. The filter runs on every route of a listener that uses an OIDC provider,
  * because these paths may match any route. It also keeps the login's cookies from the members of the other routes.
  */
+import { inherit } from '../../../config/inheritance/inherit.ts'
 import { regexOf, type Regex } from '../../../config/values/regex.ts'
 import {
   Verdict,
@@ -73,7 +74,8 @@ function guardsHost({ listener, policy }: FilterContext, provider: string, host:
   const uses = ({ auth }: Partial<RoutePlan['settings']>): boolean =>
     auth?.provider === provider && auth.enabled !== false
   if (policy?.layers.some(({ site }) => partsOf(site).some(uses)) === true) return true
-  return uses(settings) || routes.some((route) => uses(route.settings) && matchesHost(route, host))
+  const authOf = (route: RoutePlan) => ({ auth: inherit<typeof settings.auth>('auth', [settings, route.settings]) })
+  return uses(settings) || routes.some((route) => uses(authOf(route)) && matchesHost(route, host))
 }
 
 const hostRegexes = new WeakMap<RoutePlan, Regex>()

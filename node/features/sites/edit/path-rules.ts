@@ -1,5 +1,7 @@
 /** The path rules of a site: the targets and refusals of its `paths`. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
+import { inherit } from '../../../config/inheritance/inherit.ts'
+import { withSetting } from '../../../config/inheritance/write.ts'
 import { poolNameOf, usualPoolName, withoutTarget } from '../../../config/expansion/own-pools.ts'
 import { hasRouting, hasTarget } from '../../../config/expansion/site-routes.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
@@ -142,12 +144,22 @@ function redirection(
 function setPrefix(draft: SiteDraft, path: string, prefix: string): void {
   const inherited = draft.entry!.routes?.find((route) => prefixOfRule(route) === path)?.rewrite
   draft.edit((entry) =>
-    withPath(entry, path, ({ rewrite: old = inherited, ...rest }) => {
+    withPath(entry, path, (owner) => {
       const rewrite = {
-        ...without(old ?? {}, 'prefix', 'regex', 'replacement', 'target', 'last', 'decodeSlashes'),
+        ...without(
+          inherit<object>('rewrite', [{ rewrite: inherited }, owner]) ?? {},
+          'prefix',
+          'regex',
+          'replacement',
+          'target',
+          'last',
+          'decodeSlashes',
+        ),
         ...((prefixOf(prefix) !== path || inherited) && { prefix }),
       }
-      return Object.keys(rewrite).length === 0 ? rest : { ...rest, rewrite }
+      if (Object.keys(rewrite).length === 0) return without(owner, 'rewrite')
+      const own = { ...owner, rewrite: { ...owner.rewrite, ...('prefix' in rewrite && { prefix }) } }
+      return withSetting(own, 'rewrite', rewrite, [[{ rewrite: inherited }]])
     }),
   )
 }

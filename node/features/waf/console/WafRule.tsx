@@ -11,6 +11,7 @@ import { useAction } from '../../../../webui/src/display/use-action.ts'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { placeOf } from '../../../../webui/src/pages/edge/parts.tsx'
+import { inherit } from '../../../config/inheritance/inherit.ts'
 
 type WafEvent = WafEventsView['events'][number]
 type Exclusion = NonNullable<WafEvent['rules'][number]['exclusion']>
@@ -46,7 +47,8 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   // The exclusions of a path hold only below it.
   const paths = site?.paths?.filter((one) => `${event.path}/`.startsWith(one.path.replace(/\/?$/, '/'))) ?? []
   const settings = site === undefined ? [waf] : [site, route, ...paths].map((one) => one?.waf)
-  const stored = [...settings.flatMap((one) => one?.exclusions ?? []), ...(own ?? [])]
+  const inherited = inherit<typeof waf>('waf', [listener, site, route, ...paths])
+  const stored = [...(inherited?.exclusions ?? []), ...(own ?? [])]
   const isExcluded = exclusion !== null && stored.some((one) => covers(one, exclusion))
   const isOffered = mayEdit && exclusion !== null && settings.some((one) => one && one.enabled !== false) && !isExcluded
   const path = `${exclusion?.host ?? ''}${exclusion?.pathPattern ?? exclusion?.path ?? '/'}`

@@ -4,14 +4,17 @@ import type { SitePolicy } from '../../../config/schema/site.ts'
 import { nameLike } from '../../../config/sites/route-hosts.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
-import { routeHostCovers } from '../../../config/values/host-patterns.ts'
-import { same } from '../../../config/values/same.ts'
+import { inheritedFields } from '../../../config/inheritance/fields.ts'
+import { inherit } from '../../../config/inheritance/inherit.ts'
+import { withoutDefaults, withSetting } from '../../../config/inheritance/write.ts'
+import { sameValue } from '../../../config/values/compare.ts'
+import { without } from '../../../config/values/fields.ts'
 import { expandSites, expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
 import { storedEdit, withSiteExclusions } from '../site-entry.ts'
-import { hasWafException, withSiteWafs, type WafSettings } from '../site-settings.ts'
+import { hasWafException, wafPartsAt, withSiteWafs, type OwnWaf, type WafSettings } from '../site-settings.ts'
 import { covers } from './merge.ts'
 import {
   coversOtherSites,
@@ -22,6 +25,7 @@ import {
   isBlocking,
   placeOf,
   problemAt,
+  uninspectedParts,
   type Part,
   type Site,
 } from './site.ts'
@@ -58,9 +62,14 @@ function tunedPolicy(
   const policy = waf === undefined ? site.policy : { ...(site.policy ?? newPolicy(document, site)), waf }
   if (policy === undefined) return undefined
   return withSiteWafs(policy, (settings, inherits) => {
-    const stored = settings.exclusions.filter(({ host }) => host === undefined)
-    const added = inherits ? [] : missingFrom(stored, exclusions)
-    return { ...settings, ...(switches && { mode: 'block' }), exclusions: [...settings.exclusions, ...added] }
+    const { exclusions: own = [] } = settings
+    const stored = own.filter(({ host }) => host === undefined)
+    const added = inherits ? [] : missingFrom([...stored, ...(site.policy?.waf ? [] : exclusionsOf(site))], exclusions)
+    return {
+      ...settings,
+      ...(switches && { mode: 'block' }),
+      ...(added.length > 0 && { exclusions: [...own, ...added] }),
+    }
   })
 }
 
@@ -72,20 +81,15 @@ function newPolicy({ sites }: ConfigurationDocument, { hosts }: Site): SitePolic
 }
 
 /** Settings for the whole site that change only its mode. Undefined: there are none, or other sites would get them. */
-function commonSettings(document: ConfigurationDocument, site: Site): WafSettings | undefined {
-  const { hosts, parts } = site
-  if (site.hasOptOut || site.waf === undefined || coversOtherSites(document, hosts)) return undefined
-  const [inherited, ...others] = parts.flatMap(({ route, waf }): WafSettings[] => {
-    if (waf === undefined || isEnabled(route?.waf)) return []
-    const isOwn = ({ host }: WafExclusion): boolean =>
-      host === undefined || hosts.some((one) => routeHostCovers(one, host.toLowerCase()))
-    return [{ ...waf, mode: 'block', exclusions: waf.exclusions.filter(isOwn) }]
-  })
-  if (inherited === undefined) return { ...site.waf, exclusions: exclusionsOf(site) }
-  // A route with its own settings gets the site's exclusions, but has never had the listener's.
-  const isWeakened = ({ route }: Part): boolean =>
-    isEnabled(route?.waf) && missingFrom(route!.waf!.exclusions, inherited.exclusions).length > 0
-  return others.every((other) => same(other, inherited)) && !parts.some(isWeakened) ? inherited : undefined
+function commonSettings(document: ConfigurationDocument, site: Site): OwnWaf | undefined {
+  if (site.hasOptOut || site.waf === undefined || coversOtherSites(document, site.hosts)) return undefined
+  if (uninspectedParts(site).length === 0) return { mode: 'block' }
+  // The requests that have no WAF so far get the settings of the site's main route.
+  const waf: OwnWaf = withoutDefaults(inheritedFields['waf']!, { ...site.waf, exclusions: exclusionsOf(site) })
+  const tuningOf = (settings: WafSettings): object => without(settings, 'enabled', 'mode', 'exclusions')
+  const keepsSettings = ({ listener, route, waf: old }: Part): boolean =>
+    old === undefined || sameValue(tuningOf(old), tuningOf(inherit('waf', [listener, { waf }, route])!))
+  return site.parts.every(keepsSettings) ? waf : undefined
 }
 
 interface RouteChange {
@@ -101,6 +105,8 @@ function tunedRoutes(stored: ConfigurationDocument, site: Site, tuning: Tuning):
   for (const part of site.parts) {
     let change = changeOf(part, site, tuning)
     if ('field' in change) return change
+    const follower = part.route === undefined && change.waf && siteWithListenersMode(document, part.listener)
+    if (follower) return problemAt('/listener', wafMessages.siteWouldBlock({ name: follower.name }))
     const entry = originOf(expansion, part.route)?.site
     if (entry !== undefined && change.added.length > 0) {
       ofEntries.getOrInsert(entry, []).push(...change.added)
@@ -119,6 +125,16 @@ function tunedRoutes(stored: ConfigurationDocument, site: Site, tuning: Tuning):
   }
   if ('field' in next) return next
   return [...ofEntries].reduce((result, [name, added]) => withSiteExclusions(result, name, added), next)
+}
+
+/** A site whose WAF, or that of one of its paths, inherits its mode from the listener. */
+function siteWithListenersMode(document: ConfigurationDocument, listener: Listener): SitePolicy | undefined {
+  const inspected = new Set(wafPartsAt(document, listener))
+  return document.sites?.find(
+    (site) =>
+      site.waf?.mode === undefined &&
+      [site, ...(site.paths ?? [])].some((part) => inspected.has(part) && part.waf!.mode === undefined),
+  )
 }
 
 function changeOf(part: Part, site: Site, { exclusions, block }: Tuning): RouteChange | Problem {
@@ -153,13 +169,23 @@ function tunedListener(
       .some((site) => isEnabled(site.waf) && site.waf!.mode === 'block' && !hasWafException(site))
   const routes = listener.routes.map((route): Route => {
     const change = changes.get(route)
-    const followsSwitch = defaultPool?.waf !== undefined && route.waf === undefined && route.redirect === undefined
-    // Another site keeps the settings that it has inherited so far.
+    const inheritsMode = route.waf?.mode === undefined && route.waf?.enabled !== false
+    const followsSwitch = defaultPool?.waf !== undefined && inheritsMode && route.redirect === undefined
+    // Another site keeps the mode that it has inherited so far.
     if (change === undefined)
-      return followsSwitch && !hostsOf(route).every(blocksBySite) ? { ...route, waf: listener.waf! } : route
+      return followsSwitch && !hostsOf(route).every(blocksBySite)
+        ? { ...route, waf: { ...route.waf, mode: listener.waf!.mode } }
+        : route
     const { waf, added } = change
     const wafExclusions = [...(route.wafExclusions ?? []), ...added]
-    return { ...route, ...(!followsSwitch && waf && { waf }), ...(wafExclusions.length > 0 && { wafExclusions }) }
+    const isInspected = isEnabled(route.waf ?? listener.waf)
+    const switched =
+      followsSwitch || waf === undefined
+        ? route
+        : isInspected
+          ? { ...route, waf: { ...route.waf, mode: waf.mode } }
+          : withSetting({ ...route, waf: { mode: waf.mode } }, 'waf', waf, [[listener]])
+    return { ...switched, ...(wafExclusions.length > 0 && { wafExclusions }) }
   })
   const own = [...(listener.defaultPoolWafExclusions ?? []), ...(defaultPool?.added ?? [])]
   return {

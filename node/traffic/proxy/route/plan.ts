@@ -4,7 +4,6 @@ import { Priority } from './filter-plan.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { grpcStatusNames } from '../../../config/values/grpc.ts'
 import type { Listener } from '../../../config/schema/document.ts'
-import type { RewriteResponse } from '../../../config/schema/http.ts'
 import { filterSettingsOf } from '../../../config/schema/filter-settings.ts'
 import { withoutSlash } from '../../../config/rules/redirect.ts'
 import type { HeaderEdits } from '../../../config/schema/base/headers.ts'
@@ -77,7 +76,7 @@ export interface RoutePlan extends ConditionPlan {
   readonly headerEdits: HeaderEditsPlan | undefined
   /** Undefined: those of the listener. */
   readonly maxRequestBodyBytes: number | undefined
-  readonly rewriteResponse: RewriteResponse | undefined
+  readonly rewriteResponse: Route['rewriteResponse']
   readonly rewritesRedirects: boolean
   readonly mirror: MirrorPlan | undefined
   /** Milliseconds; 0: none of its own. */

@@ -1,4 +1,7 @@
 /** Edits of the settings of edge filters. Pure. */
+import { guardChecks, inheritedFields } from '../../../../node/config/inheritance/fields.ts'
+import { inherit, settingOf } from '../../../../node/config/inheritance/inherit.ts'
+import { withCleared, withSetting } from '../../../../node/config/inheritance/write.ts'
 import { sameValue } from './difference.ts'
 import { propertiesOf, withDefaults } from './metadata.ts'
 import { withOptional } from './operations.ts'
@@ -36,8 +39,8 @@ export function unlessBlank(path: string, settings: Settings): Settings | undefi
 }
 
 /**
- * The settings of a filter in another mode. Turning a filter off keeps what was configured. A route's settings replace
- * the listener's as a whole, so they start as a copy of those.
+ * The settings of a filter in another mode. Turning a filter off keeps what was configured. A route's guard that
+ * inherits nothing starts as a copy of the listener's.
  * @param listener of a route: the listener that it inherits from
  * @param initial replaces defaults in new settings. A filter that is turned off and on again does not get it.
  */
@@ -63,5 +66,37 @@ export function withMode(
   return kept === undefined && listener === undefined ? undefined : { ...(kept ?? unset), enabled: false }
 }
 
-/** Whether a route with its own settings keeps the listener's other guards (node/config/filters/resolve.ts). */
-export const isInheritedInPart = (name: string): boolean => ['access', 'ban', 'geo'].includes(name)
+/** `withMode` for a level that stores only its own fields. @param inherited what the levels above it have */
+export function withInheritingMode(
+  mode: FilterMode,
+  own: Settings | undefined,
+  inherited: Settings | undefined,
+  initial: Settings = {},
+): Settings | undefined {
+  if (mode === 'inherit') return undefined
+  const settings =
+    own === undefined ? (inherited === undefined ? initial : {}) : withOptional(own, 'enabled', undefined)
+  return mode === 'on' ? settings : { ...settings, enabled: false }
+}
+
+/** Whether a route with its own settings keeps the listener's other checks. */
+export const isInheritedInPart = (name: string): boolean => name in guardChecks
+
+/** Whether a route, or else a site or path, inherits the fields of a filter that it does not set. */
+export const inheritsFields = (name: string, isRoute: boolean): boolean =>
+  inheritedFields[name]?.by === 'all' || (isRoute && inheritedFields[name]?.by === 'routes')
+
+/** For the form of such a filter: the settings with all that they inherit, and the owner after an edit of them. */
+export function inheritingForm<Owner extends Filters, Value = Settings>(
+  owner: Owner,
+  name: string,
+  above: readonly Filters[],
+): { readonly value: Value | undefined; readonly edited: (next: Value | undefined) => Owner } {
+  return { value: inherit<Value>(name, [...above, owner]), edited: (next) => withSetting(owner, name, next, [above]) }
+}
+
+/** An owner with other settings of its own. Without them, it clears nothing of the filter either. */
+export function withOwnSettings<Owner extends Filters>(owner: Owner, name: string, own: unknown): Owner {
+  const next = withOptional(owner, name as keyof Owner, own as never)
+  return own === undefined ? withCleared(next, (path) => settingOf(path) !== name) : next
+}

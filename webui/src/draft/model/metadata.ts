@@ -50,7 +50,7 @@ function complete(path: string, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((item) => complete(`${path}/[]`, item))
   if (typeof value !== 'object' || value === null) return value
   const properties = propertiesOf(path).flatMap((property) => {
-    const { [property.name]: own = property.default } = value as Properties
+    const { [property.name]: own = property.inherits ? undefined : property.default } = value as Properties
     return own === undefined ? [] : [[property.name, complete(property.path, own)] as const]
   })
   return { ...value, ...Object.fromEntries(properties) }

@@ -18,6 +18,7 @@ import {
   TextField,
 } from '../../draft/Fields.tsx'
 import { FoldingPart } from '../../draft/Fold.tsx'
+import { inheritingForm } from '../../draft/model/filters.ts'
 import { numberOf } from '../../draft/model/lines.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { withOptional } from '../../draft/model/operations.ts'
@@ -373,8 +374,10 @@ function RewriteSettings({ route, pointer, onChange }: Part) {
   )
 }
 
-function ResponseRewriteSettings({ route, pointer, onChange }: Part) {
+function ResponseRewriteSettings({ route, pointer, document, onChange }: Part) {
   const { t } = useTranslation()
+  const listener = document.listeners[Number(pointer.split('/')[2])]!
+  const { value, edited } = inheritingForm<Route, Listener['rewriteResponse']>(route, 'rewriteResponse', [listener])
   return (
     <FoldingPart
       title={t('http.rewrites')}
@@ -388,12 +391,12 @@ function ResponseRewriteSettings({ route, pointer, onChange }: Part) {
         pointer={`${pointer}/rewriteRedirects`}
         textKey="http.rewriteRedirects"
         value={route.rewriteRedirects}
-        onChange={(value) => onChange('rewriteRedirects', withOptional(route, 'rewriteRedirects', value))}
+        onChange={(next) => onChange('rewriteRedirects', withOptional(route, 'rewriteRedirects', next))}
       />
       <ResponseRewriteFields
         pointer={`${pointer}/rewriteResponse`}
-        value={route.rewriteResponse}
-        onChange={(value) => onChange('rewriteResponse', withOptional(route, 'rewriteResponse', value))}
+        value={value}
+        onChange={(next) => onChange('rewriteResponse', edited(next))}
       />
     </FoldingPart>
   )

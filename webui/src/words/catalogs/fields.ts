@@ -99,6 +99,7 @@ export const fieldLabels: Readonly<Record<string, readonly [en: string, ko: stri
   claims: ['Required claims', '필수 클레임'],
   class: ['Class', '클래스'],
   clearanceTime: ['Clearance time', '통과 유효 시간'],
+  clear: ['Not inherited', '상속하지 않는 설정'],
   cleartext: ['Accept HTTP/2 without TLS (h2c)', 'TLS 없는 HTTP/2 허용 (h2c)'],
   clientAddress: ['Client address', '클라이언트 주소'],
   clientAuth: ['Client certificates', '클라이언트 인증서'],

@@ -14,7 +14,7 @@ export const filterFormsEn = {
   mode: {
     label: 'Status',
     hint: 'Applies to the whole listener.',
-    routeHint: 'Own settings replace all of the listener’s.',
+    routeHint: 'The fields that you do not change here are inherited from the listener.',
     partHint: 'An own allow list or limit replaces the listener’s. Its other restrictions still apply.',
     on: 'On',
     off: 'Off',

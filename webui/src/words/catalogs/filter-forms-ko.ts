@@ -16,7 +16,7 @@ export const filterFormsKo: typeof filterFormsEn = {
   mode: {
     label: '상태',
     hint: '리스너 전체에 적용됩니다.',
-    routeHint: '개별 설정은 리스너 설정 전체를 대체합니다.',
+    routeHint: '여기서 바꾸지 않은 필드는 리스너에서 상속합니다.',
     partHint: '개별 허용 목록이나 한도는 리스너의 것을 대체합니다. 리스너의 나머지 제한은 계속 적용됩니다.',
     on: '켬',
     off: '끔',

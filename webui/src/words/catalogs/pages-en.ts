@@ -351,7 +351,7 @@ export const pagesEn = {
     bodyLimitHint: 'Bytes; a larger body gets 413. Empty: no limit.',
     routeBodyLimitHint: 'Bytes. Empty: the listener’s limit. 0: no limit.',
     rewrites: 'Redirect and cookie rewrites',
-    ownRewrites: 'Overrides the listener’s rewrites',
+    ownRewrites: 'Own rewrites',
     location: 'Location',
     locationHint: 'One per line: old prefix, space, new prefix.',
     cookieDomain: 'Cookie domain',

@@ -350,7 +350,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     bodyLimitHint: '바이트. 초과하면 413. 비우면 제한 없음.',
     routeBodyLimitHint: '바이트. 비우면 리스너를 따름. 0이면 제한 없음.',
     rewrites: '리디렉션과 쿠키 재작성',
-    ownRewrites: '리스너의 설정을 대체',
+    ownRewrites: '개별 재작성',
     location: 'Location 헤더',
     locationHint: '한 줄에 하나: 기존 접두사, 공백, 새 접두사.',
     cookieDomain: '쿠키 도메인',

@@ -34,7 +34,9 @@ export const changes: Translation<typeof changesMessages> = {
   more: '… 외 변경 {{count}}건',
   changed: '{{field}} {{before}} → {{after}}',
   reordered: '{{list}} 순서 변경',
-  partMode: '`add`여야 합니다. 이 키가 없으면 부분 설정의 섹션이 기존 섹션을 대체합니다.',
+  partMode: '`add`여야 합니다. 이 키가 없으면 부분 설정은 항목에 이름이 없는 목록을 대체합니다.',
+  partClear:
+    '{{name}}은(는) 섹션이나 섹션의 설정이 아닙니다. 객체나 이름이 있는 항목을 제거하려면 --prune을 사용하십시오.',
   partNotObject: '`pools`가 있는 문서와 같은 객체여야 합니다.',
   readOnly:
     '"{{name}}"은(는) {{owner}}에서 관리하므로 읽기 전용입니다. Kubernetes 오브젝트를 변경하거나 문서에서 이 항목을 빼십시오.',

@@ -247,6 +247,8 @@ export const rules: Translation<typeof rulesMessages> = {
     '`pool`, `pools`, `static`, `redirect`, `respond` 중 하나만 지정할 수 있습니다. 현재 지정한 항목: {{found}}',
   allWeightsZero: '가중치가 0보다 큰 풀이 하나 이상 있어야 합니다.',
   poolTwice: '풀 {{name}}이(가) 이미 목록에 있습니다.',
+  notInherited: '{{name}}은(는) 여기에서 상속되는 설정이 아닙니다.',
+  clearsGuard: '{{name}}은(는) 가드입니다. 경로에서는 `except`로, 라우트에서는 `enabled: false`로 해제하십시오.',
   needsField: '`{{field}}` 없이는 의미가 없습니다.',
   noRetryConditions:
     '여기나 `statuses`에 항목이 하나 이상 있어야 재시도합니다. 재시도하지 않으려면 `attempts: 0`으로 설정하십시오.',

@@ -63,7 +63,7 @@ const countOf = (edits: object): number => Object.values(edits).flat().length
 const overridesHeaders = ({ headers: own }: Route, { headers }: ListenerPolicy): boolean =>
   own !== undefined && headers !== undefined && countOf(withoutOverridden(own, headers)) < countOf(own)
 
-/** A route's WAF, body limit and headers replace its listener's, whereas its rate limit and lists apply in addition. */
+/** A route's WAF, body limit and headers override its listener's, whereas its rate limit and lists apply in addition. */
 function routeWith(route: Route, policy: ListenerPolicy): Route {
   const { waf, maxRequestBodyBytes } = policy
   let result = route
@@ -72,7 +72,7 @@ function routeWith(route: Route, policy: ListenerPolicy): Route {
     result = { ...result, headers: withoutOverridden(route.headers!, policy.headers!) }
   if (isOn(waf) && route.waf !== undefined) {
     const { waf: own, ...rest } = result
-    result = isOn(own) ? { ...rest, waf: { ...waf, mode: own.mode === 'detect' ? waf.mode : 'block' } } : rest
+    result = isOn(own) ? { ...rest, waf: { mode: own.mode === 'detect' ? waf.mode : 'block' } } : rest
   }
   return result
 }
@@ -83,7 +83,7 @@ export function policyWarnings(routes: readonly Route[], policy: ListenerPolicy 
   const weakensWaf = ({ waf }: Route): boolean =>
     waf !== undefined &&
     isOn(policy.waf) &&
-    (!isOn(waf) || waf.exclusions?.length > 0 || (waf.mode === 'detect' && policy.waf.mode === 'block'))
+    (!isOn(waf) || Boolean(waf.exclusions?.length) || (waf.mode === 'detect' && policy.waf.mode === 'block'))
   return [
     ...(routes.some(weakensWaf) ? ['waf'] : []),
     ...(routes.some((route) => raisesBodyLimit(route, policy)) ? ['maxRequestBodyBytes'] : []),

@@ -6,21 +6,37 @@ import { RowButton } from '../../../../../webui/src/display/Allowed.tsx'
 import { Hint } from '../../../../../webui/src/display/Text.tsx'
 import { useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { SwitchField } from '../../../../../webui/src/draft/Fields.tsx'
-import { isOn, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
+import {
+  inheritingForm,
+  inheritsFields,
+  isOn,
+  settingsOf,
+  withOwnSettings,
+  type Settings,
+} from '../../../../../webui/src/draft/model/filters.ts'
 import type { Edited } from '../../../../../webui/src/features/feature.ts'
 import { useFeatureText } from '../../../../../webui/src/features/installed.ts'
 import type { filterForms } from '../../../../../webui/src/pages/listeners/filters/forms.ts'
 import { SettingsForm } from '../../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
-import { guardNames, inheritedOf, turned, type Surroundings } from './filters.ts'
+import { concerns } from '../../../../config/inheritance/inherit.ts'
+import { guardNames, inheritedOf, levelsAbove, turned, type Surroundings } from './filters.ts'
 import { Sources } from './Sources.tsx'
 
-interface Props extends Edited<Settings | undefined> {
+/** `value` is the site or path, and `pointer` that of the filter. */
+interface Props<Part> extends Edited<Part> {
   readonly form: ReturnType<typeof filterForms>[number]
   readonly around: Surroundings
   readonly startsOpen: boolean
 }
 
-export function FilterSwitch({ form, around, startsOpen, pointer, value: own, onChange }: Props) {
+export function FilterSwitch<Part extends object>({
+  form,
+  around,
+  startsOpen,
+  pointer,
+  value: part,
+  onChange,
+}: Props<Part>) {
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const text = useFeatureText()
   const { mayEdit, problems } = useEditing()
@@ -28,14 +44,24 @@ export function FilterSwitch({ form, around, startsOpen, pointer, value: own, on
   const { name, main, texts } = form
   const inherited = inheritedOf(around, name)
   const canInherit = inherited !== undefined && !guardNames.includes(name)
-  const shown = own ?? (canInherit ? inherited : undefined)
+  const own = settingsOf(part, name)
+  const inheriting = inheritsFields(name, false) ? inheritingForm(part, name, levelsAbove(around, name)) : undefined
+  const shown = own !== undefined || canInherit ? (inheriting?.value ?? own) : undefined
+  const isOwn = concerns(part, name)
+  const put = (undoKey: string, next: Settings | undefined): void => {
+    // The node refuses a disabled guard on a path, because it looks like an exception.
+    const isRefused = 'path' in part && guardNames.includes(name) && !isOn(next)
+    onChange(undoKey, withOwnSettings(part, name, isRefused ? undefined : next))
+  }
+  const edit = (undoKey: string, next: Settings): void =>
+    inheriting ? onChange(undoKey, inheriting.edited(next)) : put(undoKey, next)
   const isActive = isOn(shown)
   const isFaulty = problems.some(({ field }) => `${field}/`.startsWith(`${pointer}/`))
   if (isActive && isFaulty && !isOpen) setOpen(true)
 
   const turn = (isWanted: boolean): void => {
     // Invalid settings are not kept: they would block the change although the filter is off.
-    onChange('', turned(isWanted, form, isFaulty ? undefined : own, inherited))
+    put('', turned(isWanted, form, isFaulty ? undefined : own, inherited))
     setOpen(isWanted)
   }
   const mode = isActive ? shown!['mode'] : undefined
@@ -51,10 +77,8 @@ export function FilterSwitch({ form, around, startsOpen, pointer, value: own, on
           onChange={turn}
         />
         <Group gap="xs">
-          {canInherit && <Hint>{t(own === undefined ? 'inherited' : isActive ? 'replaces' : 'turnedOff')}</Hint>}
-          {mayEdit && canInherit && own !== undefined && (
-            <RowButton onClick={() => onChange('', undefined)}>{t('inherit')}</RowButton>
-          )}
+          {canInherit && <Hint>{t(!isOwn ? 'inherited' : isActive ? 'replaces' : 'turnedOff')}</Hint>}
+          {mayEdit && canInherit && isOwn && <RowButton onClick={() => put('', undefined)}>{t('inherit')}</RowButton>}
           {isActive && (
             <RowButton
               aria-label={`${title}: ${t('settings')}`}
@@ -69,8 +93,8 @@ export function FilterSwitch({ form, around, startsOpen, pointer, value: own, on
       <Sources around={around} field={name} />
       {isActive && isOpen && (
         <div className="h-site-filter-form">
-          <SettingsForm pointer={pointer} value={shown!} main={main} onChange={onChange} />
-          {own === undefined && mayEdit && <Hint mt="sm">{t('copyNote')}</Hint>}
+          <SettingsForm pointer={pointer} value={shown!} main={main} onChange={edit} />
+          {inherited !== undefined && mayEdit && <Hint mt="sm">{t('inheritNote')}</Hint>}
         </div>
       )}
     </div>

@@ -3,7 +3,7 @@ import { useTranslation } from 'react-i18next'
 import { FieldGrid } from '../../../../../webui/src/display/Panel.tsx'
 import { Hint } from '../../../../../webui/src/display/Text.tsx'
 import { FoldingPart } from '../../../../../webui/src/draft/Fold.tsx'
-import { isOn, settingsOf } from '../../../../../webui/src/draft/model/filters.ts'
+import { inheritingForm } from '../../../../../webui/src/draft/model/filters.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
 import type { SitePart } from '../../../../../webui/src/draft/model/sites.ts'
 import type { Edited } from '../../../../../webui/src/features/feature.ts'
@@ -12,7 +12,8 @@ import { filterForms } from '../../../../../webui/src/pages/listeners/filters/fo
 import { HeaderEditFields } from '../../../../../webui/src/pages/listeners/HeaderEditFields.tsx'
 import { BodyLimitField, ResponseRewriteFields } from '../../../../../webui/src/pages/listeners/HttpSettings.tsx'
 import { RateLimitFields } from '../../../../../webui/src/pages/listeners/TrafficLimits.tsx'
-import { guardNames, type Surroundings } from './filters.ts'
+import type { Listener } from '../../../../api/contract/types.ts'
+import { levelsAbove, type Surroundings } from './filters.ts'
 import { FilterSwitch } from './FilterSwitch.tsx'
 import { Sources } from './Sources.tsx'
 
@@ -46,8 +47,11 @@ export function PartSettings<Part extends SitePart>(
     holds: [(field in part || field === only) && t('isSet')],
     testId: `site-${field}`,
   })
-  // The node refuses a disabled guard on a path, because it looks like an exception.
-  const mustBeOn = (field: string): boolean => 'path' in part && guardNames.includes(field)
+  const rewrites = inheritingForm<Part, Listener['rewriteResponse']>(
+    part,
+    'rewriteResponse',
+    levelsAbove(around, 'rewriteResponse'),
+  )
   const shows = (field: string): boolean => (only ?? field) === field
   const forms = filterForms().filter(({ name }) => shows(name))
   return (
@@ -73,8 +77,8 @@ export function PartSettings<Part extends SitePart>(
           startsOpen={only !== undefined}
           around={around}
           pointer={`${pointer}/${form.name}`}
-          value={settingsOf(part, form.name)}
-          onChange={(undoKey, next) => put(form.name, mustBeOn(form.name) && !isOn(next) ? undefined : next, undoKey)}
+          value={part}
+          onChange={props.onChange}
         />
       ))}
       <div className="h-site-filter h-site-folds">
@@ -94,7 +98,11 @@ export function PartSettings<Part extends SitePart>(
         )}
         {shows('rewriteResponse') && (
           <FoldingPart {...fold('rewriteResponse')}>
-            <ResponseRewriteFields {...bound('rewriteResponse')} value={part.rewriteResponse} />
+            <ResponseRewriteFields
+              pointer={`${pointer}/rewriteResponse`}
+              value={rewrites.value}
+              onChange={(next) => props.onChange(`${pointer}/rewriteResponse`, rewrites.edited(next))}
+            />
           </FoldingPart>
         )}
       </div>

@@ -8,6 +8,7 @@ import { isOn, settingsOf } from '../../../../../webui/src/draft/model/filters.t
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
 import { partsOf, type SitePath, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
 import type { Edited } from '../../../../../webui/src/features/feature.ts'
+import { shorterPaths } from '../../../../config/inheritance/levels.ts'
 import { guardNames, type Surroundings } from './filters.ts'
 import { PartSettings, useSettingTitles } from './PartSettings.tsx'
 
@@ -78,7 +79,10 @@ export function PathFilters({ site, around, hasOwnLimit, ...edited }: Props) {
         pointers={fields.map((field) => `${pointer}/${field}`)}
         holds={filtersOf(path)}
       >
-        <PartSettings {...edited} around={{ ...around, sites: [...around.sites, parent] }} />
+        <PartSettings
+          {...edited}
+          around={{ ...around, sites: [...around.sites, parent], paths: shorterPaths(site, path.path) }}
+        />
       </FoldingPart>
     </div>
   )

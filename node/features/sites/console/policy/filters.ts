@@ -1,17 +1,20 @@
 /** What a filter's switch does to a site or path, and where else the filter is set. Pure. */
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
 import {
+  inheritsFields,
   isInheritedInPart,
   isOn,
   settingsOf,
+  withInheritingMode,
   withMode,
   type Settings,
 } from '../../../../../webui/src/draft/model/filters.ts'
 import { metadataAt } from '../../../../../webui/src/draft/model/metadata.ts'
 import { partsOf, policyHref, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
+import { inherit } from '../../../../config/inheritance/inherit.ts'
 import { routeHref, type SiteRoute } from '../page/model.ts'
 
-/** The fields that add up. Of every other filter, the most specific setting applies. */
+/** The fields that add up. Every other filter is inherited. */
 export const guardNames = metadataAt('/sites/0/paths/0/except/0')!.choices as readonly string[]
 
 /** What else applies to the requests of a site or path. */
@@ -19,6 +22,8 @@ export interface Surroundings {
   readonly routes: readonly SiteRoute[]
   /** The other entries of `sites`; for a path, also its site without paths. The least specific first. */
   readonly sites: readonly SitePolicy[]
+  /** For a path: the shorter paths of its site that cover it. */
+  readonly paths?: readonly object[]
 }
 
 export interface Source {
@@ -39,8 +44,9 @@ export function sourcesOf({ routes, sites }: Surroundings, field: string): Sourc
     if (listener.enabled === false || route.enabled === false) continue
     const href = `/listeners/${listener.name}`
     const [own, inherited] = [settingsOf(route, field), settingsOf(listener, field)]
-    // A route replaces its listener's filters, but not its rate limit, its access lists or the guards that it leaves out.
-    const keepsListener = own === undefined || field === 'rateLimit' || (isOn(own) && isInheritedInPart(field))
+    // Only a route that turns a filter off has nothing of its listener's.
+    const inherits = inheritsFields(field, true) || isInheritedInPart(field)
+    const keepsListener = own === undefined || field === 'rateLimit' || (isOn(own) && inherits)
     if (keepsListener) add('listener', listener.name, href, inherited)
     if (field === 'access' && (listener.allow?.length || listener.deny?.length))
       add('listener', listener.name, href, {})
@@ -52,11 +58,15 @@ export function sourcesOf({ routes, sites }: Surroundings, field: string): Sourc
   return [...found.values()]
 }
 
-/** The settings that a part without its own gets from another site or from a listener; undefined: the filter is off. */
-export function inheritedOf({ routes, sites }: Surroundings, field: string): Settings | undefined {
-  const settings =
-    sites.map((site) => settingsOf(site, field)).findLast(Boolean) ??
-    routes.map(({ listener }) => settingsOf(listener, field)).find(isOn)
+/** The levels from which a part inherits a filter. Of several listeners, the first one that has the filter is shown. */
+export function levelsAbove({ routes, sites, paths = [] }: Surroundings, field: string): object[] {
+  const listener = routes.map((one) => one.listener).find((one) => settingsOf(one, field) !== undefined)
+  return [...(listener === undefined ? [] : [listener]), ...sites, ...paths]
+}
+
+/** The settings that a part without its own gets from the levels above it; undefined: the filter is off. */
+export function inheritedOf(around: Surroundings, field: string): Settings | undefined {
+  const settings = inheritsFields(field, false) ? inherit<Settings>(field, levelsAbove(around, field)) : undefined
   return isOn(settings) ? settings : undefined
 }
 
@@ -68,9 +78,10 @@ export function turned(
   inherited: Settings | undefined,
 ): Settings | undefined {
   const mode = isWanted ? 'on' : 'off'
-  // Only one rule set runs, so a new WAF must keep the tuning of the one that it replaces.
-  if (name === 'waf' && isWanted && own === undefined && inherited !== undefined) return inherited
-  if (guardNames.includes(name)) return withMode(name, mode, own, undefined, initial)
-  const next = withMode(name, mode, own, inherited && { [name]: inherited }, initial)
-  return sameValue(next, inherited) ? undefined : next
+  if (!inheritsFields(name, false)) return withMode(name, mode, own, undefined, initial)
+  const next = withInheritingMode(mode, own, inherited, initial)
+  // The switch leaves nothing behind that changes nothing.
+  const unchanged =
+    inherited === undefined ? { ...initial, enabled: false } : guardNames.includes(name) ? undefined : {}
+  return sameValue(next, unchanged) ? undefined : next
 }

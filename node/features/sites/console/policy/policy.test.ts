@@ -62,14 +62,14 @@ test('a new WAF starts in detect, and leaves nothing behind when it is turned of
 test('a blocking WAF still blocks after it is turned off and on, and a new one keeps the inherited settings', (t) => {
   for (const inherited of [undefined, blocking, { ...blocking, mode: 'detect' }])
     t.deepEqual(turned(true, waf, turned(false, waf, blocking, inherited), inherited), blocking)
-  t.is(turned(true, waf, undefined, blocking), blocking)
+  t.deepEqual(turned(true, waf, undefined, blocking), {})
 })
 
-test('a listener is not named for a guard that the route replaces, but for its rate limit', (t) => {
+test('a listener is named for a filter from which the route inherits, and for its rate limit', (t) => {
   const [one] = routesOf(document, 'api.example.com')
   const guards = { waf: blocking, rateLimit: api.rateLimit }
   const both = { ...one, listener: { ...one!.listener, ...guards }, route: { ...one!.route, ...guards } }
   const around = { routes: [both as unknown as SiteRoute], sites: [company] }
   const names = ['waf', 'rateLimit', 'access'].map((field) => sourcesOf(around, field).map(({ name }) => name))
-  t.deepEqual(names, [['web/api'], ['web', 'web/api'], ['company']])
+  t.deepEqual(names, [['web', 'web/api'], ['web', 'web/api'], ['company']])
 })

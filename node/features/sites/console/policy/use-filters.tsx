@@ -5,7 +5,7 @@ import { Hint } from '../../../../../webui/src/display/Text.tsx'
 import { bindEdited } from '../../../../../webui/src/draft/bind.ts'
 import { useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { ListField, namesOf } from '../../../../../webui/src/draft/Fields.tsx'
-import { isOn, settingsOf } from '../../../../../webui/src/draft/model/filters.ts'
+import { inheritingForm, inheritsFields, isOn, settingsOf } from '../../../../../webui/src/draft/model/filters.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
 import type { SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
 import type { Edited } from '../../../../../webui/src/features/feature.ts'
@@ -15,7 +15,7 @@ import { ErrorPageFields, newErrorPage } from '../../../../../webui/src/pages/li
 import { newRateLimit } from '../../../../../webui/src/pages/listeners/TrafficLimits.tsx'
 import { hasRouting } from '../../../../config/expansion/site-routes.ts'
 import type { Setting } from '../jobs/SettingsPanel.tsx'
-import { inheritedOf, sourcesOf, turned, type Surroundings } from './filters.ts'
+import { inheritedOf, levelsAbove, sourcesOf, turned, type Surroundings } from './filters.ts'
 import { PartSettings, useSettingTitles } from './PartSettings.tsx'
 import type { PolicyChange } from './PolicyDialog.tsx'
 import { Sources } from './Sources.tsx'
@@ -44,7 +44,9 @@ export function useFilters(
     const initial = form ? turned(true, form, own, inherited) : field === 'rateLimit' ? newRateLimit : undefined
     const stateOf = (): string => {
       if (field === 'rateLimit') return `${entry.rateLimit!.requests}/${entry.rateLimit!.per}`
-      const mode = own!['mode']
+      const { mode } = inheritsFields(field, false)
+        ? inheritingForm(entry, field, levelsAbove(around, field)).value!
+        : own!
       return form && typeof mode === 'string' ? text(`${form.feature}:choices.${mode}`) : t('jobs.on')
     }
     return {

@@ -4,10 +4,14 @@ import { useEditing } from '../../../draft/document.tsx'
 import { ChoiceField } from '../../../draft/Fields.tsx'
 import { FoldingPanel, FoldingPart } from '../../../draft/Fold.tsx'
 import {
+  inheritingForm,
+  inheritsFields,
   isInheritedInPart,
   isOn,
   settingsOf,
+  withInheritingMode,
   withMode,
+  withOwnSettings,
   type FilterMode,
   type Filters,
   type Settings,
@@ -110,8 +114,17 @@ function Filter<Owner extends Filters>({
   }
   const modes: FilterMode[] = isRoute ? ['inherit', 'on', 'off'] : ['on', 'off']
   const isFaulty = problems.some(({ field }) => field.startsWith(`${pointer}/`))
+  const form = isRoute && inheritsFields(name, true) ? inheritingForm(owner, name, [listener]) : undefined
   const put = (field: string, next: Settings | undefined) =>
-    props.onChange(field.slice(props.pointer.length + 1), withOptional(owner, name as keyof Owner, next as never))
+    props.onChange(field.slice(props.pointer.length + 1), form?.edited(next) ?? withOwnSettings(owner, name, next))
+  const turn = (next: FilterMode): void => {
+    // Invalid settings are not kept: they would block the draft although the filter is off.
+    const kept = isFaulty ? undefined : own
+    const settings = form
+      ? withInheritingMode(next, kept, settingsOf(listener, name), initial)
+      : withMode(name, next, kept, listener, initial)
+    props.onChange('', withOwnSettings(owner, name, settings))
+  }
   const choice = (
     <ChoiceField
       pointer={pointer}
@@ -119,8 +132,7 @@ function Filter<Owner extends Filters>({
       hint={t(!isRoute ? 'mode.hint' : isInheritedInPart(name) ? 'mode.partHint' : 'mode.routeHint')}
       value={mode}
       choices={modes.map((value) => ({ value, label: labels[value] }))}
-      // Invalid settings are not kept: they would block the draft although the filter is off.
-      onChange={(next) => put('', withMode(name, next as FilterMode, isFaulty ? undefined : own, listener, initial))}
+      onChange={(next) => turn(next as FilterMode)}
       testId="filter-mode"
     />
   )
@@ -134,7 +146,7 @@ function Filter<Owner extends Filters>({
       holds={[labels[mode]]}
     >
       {own !== undefined && (mode === 'on' || isFaulty) ? (
-        <SettingsForm pointer={pointer} value={own} onChange={put} main={main} lead={choice} />
+        <SettingsForm pointer={pointer} value={form?.value ?? own} onChange={put} main={main} lead={choice} />
       ) : (
         <FieldGrid columns={4}>{choice}</FieldGrid>
       )}

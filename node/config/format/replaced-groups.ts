@@ -1,0 +1,88 @@
+/**
+ * Up to 0.8.0, a group of settings on a route, site or path was stored with all defaults, and replaced the whole group of
+ * the levels above. Such a document keeps its effect, except that a guard or cookie flag that it lost holds again. Pure.
+ */
+import { inheritedFields } from '../inheritance/fields.ts'
+import { clearedBy, inherit, settingOf, type Level } from '../inheritance/inherit.ts'
+import type { Chain } from '../inheritance/levels.ts'
+import { groupsOf, mapLevels, withoutInheritance } from '../inheritance/replacement.ts'
+import type { Tolerance } from '../inheritance/write.ts'
+import { sameValue } from '../values/compare.ts'
+import { without, type Fields } from '../values/fields.ts'
+import { isEnabled } from '../values/guards.ts'
+
+/** A group that lacks a default was stored during the upgrade, as its author wrote it. */
+const hasFilledDefaults = (name: string, group: Fields): boolean =>
+  Object.entries(inheritedFields[name]!.fields!).every(([key, rule]) => rule.default === undefined || key in group)
+
+export const keepingEffect = (document: Fields): Fields =>
+  withoutInheritance(document, { hasFilledDefaults, toleranceFor })
+
+/** 0.8.0 needs no `clear`, because it inherits nothing within a group. */
+export const withoutClear = (document: Fields): Fields =>
+  mapLevels(document, (level) => (clearedBy(level).length === 0 ? level : without(level, 'clear')))
+
+/** The document as 0.8.0 holds it in memory. */
+export const withFilledDefaults = <Document extends Fields>(document: Document): Document =>
+  mapLevels(withoutClear(document), (level, kind) =>
+    groupsOf(level, kind).reduce((owner, name) => ({ ...owner, [name]: inherit(name, [level]) }), level),
+  ) as Document
+
+const isStrictFlag = (value: unknown): boolean => value === true || value === 'strict' || value === 'lax'
+
+function toleranceFor(level: Level, isPolicy: (level: Level) => boolean): Tolerance {
+  return (path, inherited, chain) => {
+    const [name, field = ''] = path.split('.') as [string, string?]
+    const own = inherit<Fields>(name, [level]) ?? {}
+    if (name === 'waf') return isWafTolerated(field, inherited, level, chain, isPolicy)
+    if (path === 'auth.claims') return isEnabled(inherit(name, chain))
+    if (path === 'persistence.cookie.secure') return inherited === 'always'
+    if (name !== 'rewriteResponse') return false
+    if (field !== 'cookieFlags') return isStrictFlag(inherited)
+    // A named cookie would escape the flags that the level gives to all cookies.
+    const hasGeneralFlags = ['cookieSecure', 'cookieHttpOnly', 'cookieSameSite'].some((key) => key in own)
+    const isStrict = (entry: Fields): boolean => Object.values(without(entry, 'name')).every(isStrictFlag)
+    const isOwn = (entry: Fields): boolean =>
+      (own[field] as Fields[] | undefined)?.some((one) => sameValue(one, entry)) === true
+    return !hasGeneralFlags && (inherited as Fields[]).every((entry) => isStrict(entry) || isOwn(entry))
+  }
+}
+
+function isWafTolerated(
+  field: string,
+  inherited: unknown,
+  level: Level,
+  chain: Chain,
+  isPolicy: (level: Level) => boolean,
+): boolean {
+  const own = inherit<Fields>('waf', [level])!
+  const outer = inherit<Fields>('waf', chain)
+  const blocks = isEnabled(outer) && outer!['mode'] === 'block'
+  // A site or path that only detected left the blocking settings above it in force.
+  if (blocks && own['mode'] === 'detect' && isPolicy(level)) return true
+  const regainsRules = blocks && outer!['ruleSet'] !== undefined && own['ruleSet'] === undefined
+  // The exclusions of sites and paths have always added up. Those that tune a rule set come with it.
+  if (field === 'exclusions') return regainsRules || chain.filter(isPolicy).some(hasExclusions)
+  if (!blocks) return false
+  if (field === 'ruleSet') return regainsRules
+  if (field === 'paranoiaLevel') return Number(inherited) > Number(own[field])
+  return (field === 'anomalyThreshold' || field === 'maxArguments') && Number(inherited) < Number(own[field])
+}
+
+function hasExclusions(level: Level): boolean {
+  const { waf } = level as { readonly waf?: Fields }
+  return isEnabled(waf) && waf!['exclusions'] !== undefined
+}
+
+/** The fields that `toleranceFor` lets a level inherit, although it has their group. */
+const protections =
+  /^(waf(\.(ruleSet|paranoiaLevel|anomalyThreshold|maxArguments))?|auth\.claims|persistence\.cookie\.secure|rewriteResponse(\.cookie(Secure|HttpOnly|SameSite|Flags))?)$/
+
+/**
+ * Whether a level's `clear` keeps its effect if it is stored for 0.8.0.
+ * @param loaded the same level after `withoutClear` and `keepingEffect`
+ */
+export const survivesDowngrade = (level: Level, loaded: Level): boolean =>
+  clearedBy(level).every(
+    (path) => clearedBy(loaded).includes(path) || (settingOf(path) in level && !protections.test(path)),
+  )

@@ -1,0 +1,192 @@
+/**
+ * Converts a document in which a group of settings replaces the whole group of the levels above, as in release 0.8.0, nginx
+ * and HAProxy. Its levels then set or clear the fields that they would inherit. Pure.
+ */
+import { isFields, type Fields } from '../values/fields.ts'
+import { entriesWhere } from '../values/per-part.ts'
+import { inheritedFields } from './fields.ts'
+import { inherit, type Level } from './inherit.ts'
+import {
+  coveringPaths,
+  Levels,
+  shorterPaths,
+  type Chain,
+  type LevelsOfDocument,
+  type ListenerLevel,
+  type PathLevel,
+  type SiteLevel,
+} from './levels.ts'
+import { withoutDefaults, withSetting, type Tolerance } from './write.ts'
+
+export interface Conversion {
+  /** Whether the fields of a group that have their defaults were not written by its author. */
+  readonly hasFilledDefaults: (name: string, group: Fields) => boolean
+  /** The fields that a level may inherit after all. `isPolicy`: it is a site or a path. */
+  readonly toleranceFor?: (level: Level, isPolicy: (level: Level) => boolean) => Tolerance
+}
+
+type Kind = 'route' | 'site' | 'path'
+/** Gives the level itself if nothing changes. */
+type Change = <Owner extends Level>(level: Owner) => Owner
+
+const namesBy = (...by: string[]): string[] =>
+  Object.keys(inheritedFields).filter((name) => by.includes(inheritedFields[name]!.by!))
+
+/** The timeouts of a path have always been merged with those above. */
+const poolSettings = namesBy('paths').filter((name) => name !== 'rewrite' && name !== 'timeouts')
+const filters: Readonly<Record<Kind, readonly string[]>> = {
+  route: namesBy('all', 'routes'),
+  site: namesBy('all'),
+  path: namesBy('all'),
+}
+
+/** The groups that a level has, and stores without defaults. */
+export const groupsOf = (level: Level, kind: Kind): string[] =>
+  [...filters[kind], ...(kind === 'path' ? poolSettings : [])].filter((name) => isFields((level as Fields)[name]))
+
+const hasGroups = (kind: Kind) => (level: Level) =>
+  isFields(level) && (groupsOf(level, kind).length > 0 || 'clear' in level)
+
+// A large document is converted for each of its revisions, so the parts without such settings are visited only once.
+const routesToVisit = entriesWhere<Level>(hasGroups('route'))
+const sitesToVisit = entriesWhere<SiteLevel>(
+  (site) => hasGroups('site')(site) || site?.paths !== undefined || site?.routes?.some(hasGroups('route')) === true,
+)
+
+/** The owner with the results of `change` in one of its lists. It is not copied if they are the same. */
+function withEntries<Owner extends object, Entry>(
+  owner: Owner,
+  key: keyof Owner,
+  change: (entry: Entry) => Entry,
+  entriesOf: (list: readonly Entry[]) => Iterable<readonly [number, Entry]> = (list) => list.entries(),
+): Owner {
+  const list = owner[key] as readonly Entry[]
+  if (!Array.isArray(list)) return owner
+  let result: Entry[] | undefined
+  for (const [at, entry] of entriesOf(list)) {
+    const next = isFields(entry) ? change(entry) : entry
+    if (next !== entry) (result ??= [...list])[at] = next
+  }
+  return result === undefined ? owner : { ...owner, [key]: result }
+}
+
+interface Visitor {
+  route(listener: ListenerLevel): Change
+  routeOf(site: SiteLevel): Change
+  site: Change
+  path(site: SiteLevel): Change
+}
+
+function visit<Document extends LevelsOfDocument>(document: Document, visitor: Visitor): Document {
+  const withListeners = withEntries(document, 'listeners', (listener: ListenerLevel) =>
+    withEntries(listener, 'routes', visitor.route(listener), routesToVisit),
+  )
+  const changeSite = (site: SiteLevel): SiteLevel =>
+    withEntries<SiteLevel, Level>(
+      withEntries<SiteLevel, Level>(visitor.site(site), 'routes', visitor.routeOf(site)),
+      'paths',
+      visitor.path(site),
+    )
+  return withEntries(withListeners, 'sites', changeSite, sitesToVisit)
+}
+
+/** Changes the routes, sites and paths that have inheriting groups or `clear`, and may change others. */
+export function mapLevels<Document extends LevelsOfDocument>(
+  document: Document,
+  change: <Owner extends Level>(level: Owner, kind: Kind) => Owner,
+): Document {
+  const as =
+    (kind: Kind): Change =>
+    (level) =>
+      change(level, kind)
+  return visit(document, {
+    route: () => as('route'),
+    routeOf: () => as('route'),
+    site: as('site'),
+    path: () => as('path'),
+  })
+}
+
+/** The document itself if no level would inherit anything. */
+export function withoutInheritance<Document extends LevelsOfDocument>(
+  given: Document,
+  conversion: Conversion,
+): Document {
+  const document = mapLevels(given, (level, kind) =>
+    groupsOf(level, kind).reduce((owner, name) => {
+      const group = (owner as Fields)[name] as Fields
+      if (!conversion.hasFilledDefaults(name, group)) return owner
+      const written = withoutDefaults(inheritedFields[name]!, group)
+      return Object.keys(written).length === Object.keys(group).length ? owner : { ...owner, [name]: written }
+    }, level),
+  )
+  const indexes = new Map<string, Levels>()
+  const levelsFor = (name: string): Levels => indexes.getOrInsertComputed(name, () => new Levels(document, name, false))
+  let policies: ReadonlySet<Level> | undefined
+  const isPolicy = (level: Level): boolean =>
+    (policies ??= new Set(document.sites?.flatMap((site) => [site, ...(site.paths ?? [])]))).has(level)
+  const toleranceFor = (level: Level): Tolerance | undefined => conversion.toleranceFor?.(level, isPolicy)
+  const withOwnFilters =
+    (kind: Kind, chainsOf: (levels: Levels, level: never) => Chain[]): Change =>
+    (level) =>
+      filters[kind]
+        .filter((name) => isTurnedOn((level as Fields)[name]))
+        .reduce(
+          (owner, name) => asIfAlone(owner, name, chainsOf(levelsFor(name), level as never), toleranceFor(level)),
+          level,
+        )
+
+  const withFilters = visit(document, {
+    route: (listener) => withOwnFilters('route', (levels, route) => levels.aboveRoute(listener, route)),
+    routeOf: (site) => withOwnFilters('route', (levels) => levels.aboveRouteOf(site)),
+    site: withOwnFilters('site', (levels, site) => levels.aboveSite(site)),
+    path: (site) => withOwnFilters('path', (levels, path) => levels.abovePath(site, path)),
+  })
+  const withOwnTargets = (site: SiteLevel): SiteLevel => {
+    let result = withEntries(site, 'paths', (path: PathLevel) =>
+      'rewrite' in path ? asIfAlone(path, 'rewrite', rewritesAbove(site, path)) : path,
+    )
+    const withServers = result.paths?.filter((path) => 'servers' in path) ?? []
+    for (const path of withServers.sort((a, b) => a.path.length - b.path.length)) {
+      const next = withOwnPoolSettings(result, path, toleranceFor(path))
+      result = withEntries(result, 'paths', (one: PathLevel) => (one === path ? next : one))
+    }
+    return result
+  }
+  return withEntries(withFilters, 'sites', withOwnTargets, sitesToVisit)
+}
+
+/** Gives a level the setting that it would have without the levels above. */
+function asIfAlone<Owner extends Level>(
+  level: Owner,
+  name: string,
+  chains: readonly Chain[],
+  tolerance?: Tolerance,
+): Owner {
+  if (chains.every(({ length }) => length === 0)) return level
+  return withSetting(level, name, inherit(name, [level]), chains, tolerance)
+}
+
+const isTurnedOn = (group: unknown): boolean => isFields(group) && group['enabled'] !== false
+
+/** A path with a target of its own gets a rewrite only from what has the same prefix. */
+function rewritesAbove(site: SiteLevel, path: PathLevel): Chain[] {
+  const hasTarget = ['servers', 'pool', 'pools'].some((field) => field in path)
+  const routes = (site.routes ?? []).filter(({ paths = [] }: { readonly paths?: readonly string[] }) => {
+    const prefixes = { paths: paths.map((one) => ({ path: one })) }
+    return paths.length === 0 || coveringPaths(prefixes, path.path).length > 0
+  })
+  const owners = hasTarget && path.path !== '/' ? routes : [site, ...routes, ...shorterPaths(site, path.path)]
+  return owners.flatMap((owner) => ('rewrite' in owner ? [[{ rewrite: owner.rewrite }]] : []))
+}
+
+/** The servers of a path had each setting from the path, or else from the site, but never from a shorter path. */
+function withOwnPoolSettings(site: SiteLevel, path: PathLevel, tolerance: Tolerance | undefined): PathLevel {
+  const chain = [site, ...shorterPaths(site, path.path)]
+  return poolSettings
+    .filter((name) => chain.some((level) => name in level && (level !== site || name in path)))
+    .reduce(
+      (owner, name) => withSetting(owner, name, inherit(name, [name in path ? path : site]), [chain], tolerance),
+      path,
+    )
+}
