@@ -49,7 +49,7 @@ import { QuicService } from './services/quic-steering/service.ts'
 import { setStorageStalled } from './base/threads/storage-flag.ts'
 import { lockCode } from './state/disk-stalls/locked-code.ts'
 import { NodeUpdates } from './operations/updates/node.ts'
-import { runningDocument } from './state/passive.ts'
+import { runningRevision } from './state/passive.ts'
 import { openDataDirectory } from './child/data-directory.ts'
 import { endStartup } from './base/disk/startup.ts'
 import { closeDescriptor } from './base/disk/kernel-files.ts'
@@ -248,7 +248,7 @@ async function everySecond(): Promise<void> {
   await sleep(1)
   const others = reports.others()
   readiness.checkReports(reconciler.expansion.document, own, others)
-  settings.retryInterfaces(runningDocument(replica.state))
+  settings.retryInterfaces(runningRevision(replica.state).effective)
   settings.sendHolders(others)
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())

@@ -17,8 +17,7 @@ import { formatHostPort } from '../../consensus/transport/address.ts'
 import { generatePassword } from '../../node/api/auth/password.ts'
 import { initNode } from '../../node/cli/commands/cluster/init.ts'
 import { firstUser } from '../../node/state/accounts/first-user.ts'
-import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
-import { expandSites } from '../../node/config/expansion/expand.ts'
+import type { ExpandedDocument } from '../../node/config/schema/document.ts'
 import { joinKey, makeSecretRequest, openToken, type SecretRequest } from '../../node/cluster/membership/join-secret.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { apiPort, nodePort, readApiAddress } from '../settings/rules.ts'
@@ -26,6 +25,7 @@ import { readBody, send } from '../../node/base/http-client/send.ts'
 import { printWarning } from '../../node/observe/node-log/journal.ts'
 import { nodeDirectory, type Order, readOrder, removeOrder, writeJoinStatus } from './order.ts'
 import { vipNamesOf } from '../../node/config/values/listener-address.ts'
+import { Revision } from '../../node/config/revision/revision.ts'
 
 /** A join token is valid for 15 minutes. A new one is requested after this time. */
 const tokenAgeMs = 10 * 60_000
@@ -151,7 +151,7 @@ class Attempt {
   async #found({ name, cluster }: Order, host: string): Promise<string | undefined> {
     const { secret, password: given, configuration } = cluster.create ?? {}
     // Detect a first node that was replaced or reset while its cluster is still running.
-    const taken = configuration === undefined ? undefined : await answeringVip(expandSites(configuration))
+    const taken = configuration === undefined ? undefined : await answeringVip(new Revision(configuration).expanded)
     if (taken !== undefined)
       return `Another machine already responds at ${taken}, which this machine's settings assign to a new cluster. ${this.#advice('If that is its old cluster, remove the seed, reset this machine to factory settings, and let it join.', 'cluster.create')}`
     const password = given ?? generatePassword()
@@ -235,7 +235,7 @@ const hasAddress = (wanted: string): boolean =>
   Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === wanted))
 
 /** Finds a configured VIP that is already in use. A refused connection also counts as in use. */
-async function answeringVip({ vips, listeners }: ConfigurationDocument): Promise<string | undefined> {
+async function answeringVip({ vips, listeners }: ExpandedDocument): Promise<string | undefined> {
   const answers = await Promise.all(
     vips.map(
       ({ name, address }) =>

@@ -11,8 +11,6 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createApi } from '../../node/api/server.ts'
 import { TestNode } from '../../node/api/testing/node.ts'
-import { effectiveDocument } from '../../node/config/expansion/effective.ts'
-import { expandSites, expansionOf } from '../../node/config/expansion/expand.ts'
 import type { ConfigurationDocument as Document } from '../../node/config/schema/document.ts'
 import { validateInput } from '../../node/config/typed.ts'
 import { createLog } from '../../node/observe/node-log/log.ts'
@@ -23,6 +21,7 @@ import { median, verdict } from './proxy/figures.ts'
 import { atOnce } from '../../node/base/slices/steps.ts'
 import { KeptFilterMemory } from '../../node/traffic/proxy/control/filter-memory.ts'
 import { TableCompiler } from '../../node/traffic/proxy/route/compiler.ts'
+import { expandedOf, revisionOf } from '../../node/config/testing/revisions.ts'
 
 const { values } = parseArgs({ options: { scale: { type: 'string', default: '1' }, layout: { type: 'string' } } })
 const size = siteSize(Number(values.scale))
@@ -41,7 +40,7 @@ const isInRoutes = ({ pools }: Document): boolean => pools.length > 0
 
 const changes: Record<string, (document: Document, site: number) => Request> = {
   'a weight, as a pool': (document, site) => {
-    const pool = expandSites(document).pools[site]!
+    const pool = expandedOf(document).pools[site]!
     return ['PUT', `/pools/${pool.name}`, { ...pool, members: weighted(pool.members) }]
   },
   'a weight, as a part': (document, site) => {
@@ -93,13 +92,13 @@ async function measure(layout: string, directory: string): Promise<Record<string
     await send('PUT', `/certificates/${name}`, body)
   const read = validateInput(siteAsEntries(size))
   assert(read.ok)
-  await send('PUT', '/config', layout === 'entries' ? read.document : expandSites(read.document))
+  await send('PUT', '/config', layout === 'entries' ? read.document : expandedOf(read.document))
   // The reports of a real node are incremental, unlike those of the test node.
   const overview = node.overview(false)
   node.overviewInSlices = async () => overview
   const slots = { listener: () => 0, route: () => 0, pool: () => 0, member: () => 0 }
   const compiler = new TableCompiler(slots, new KeptFilterMemory())
-  const compile = () => atOnce(compiler.compile(node.state().revision, effectiveDocument(node.state().document)))
+  const compile = () => atOnce(compiler.compile(node.state().revision, node.state().active.effective))
   compile()
   const figures: Record<string, number> = {}
   let site = 0
@@ -114,8 +113,8 @@ async function measure(layout: string, directory: string): Promise<Record<string
       compile()
       const { user, system } = process.threadCpuUsage(start)
       times.push((user + system) / 1000)
-      const known = expansionOf(before).sites
-      const expanded = [...expansionOf(node.state().document).sites].filter(
+      const known = revisionOf(before).expansion.sites
+      const expanded = [...node.state().active.expansion.sites].filter(
         ([key, one]) => one.site !== known.get(key)!.site,
       )
       assert.equal(expanded.length, layout === 'entries' ? 1 : 0)

@@ -7,10 +7,10 @@ import { atOnce, type Steps } from '../../node/base/slices/steps.ts'
 import { exposureHazards } from '../../node/changes/exposure/effects.ts'
 import { surveyOf } from '../../node/changes/exposure/findings.ts'
 import type { ConfigurationDocument, Route } from '../../node/config/schema/document.ts'
-import { effectiveDocument } from '../../node/config/expansion/effective.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 import { frozen } from '../../node/config/values/frozen.ts'
 import { hostName, poolName, siteDocument, siteSize } from '../load/large-site/site.ts'
+import { effectiveOf, revisionOf } from '../../node/config/testing/revisions.ts'
 
 type Document = ConfigurationDocument
 
@@ -77,7 +77,7 @@ const layouts: Record<string, Document> = {
 
 for (const [layout, first] of Object.entries(layouts)) {
   let active = frozen(first)
-  const [firstMs, firstSurvey] = timed(surveyOf(active))
+  const [firstMs, firstSurvey] = timed(surveyOf(revisionOf(active)))
   let survey = firstSurvey
   console.log(`${layout}: the first search for findings takes ${firstMs.toFixed(0)} ms in the background`)
   for (const [name, change] of Object.entries(changes)) {
@@ -85,13 +85,13 @@ for (const [layout, first] of Object.entries(layouts)) {
     for (let round = 1; round <= rounds; round++) {
       const draft = frozen(change(active, 400 * round))
       // Every change computes this anyway.
-      effectiveDocument(draft)
-      const [ms, hazards] = timed(exposureHazards(active, draft, []))
+      effectiveOf(draft)
+      const [ms, hazards] = timed(exposureHazards(revisionOf(active), revisionOf(draft), []))
       assert.equal(
         hazards.some(({ isHard }) => isHard),
         name === 'remove a guard',
       )
-      const [surveyMs, next] = timed(surveyOf(draft, survey))
+      const [surveyMs, next] = timed(surveyOf(revisionOf(draft), survey))
       effects.push(ms)
       findings.push(surveyMs)
       survey = next

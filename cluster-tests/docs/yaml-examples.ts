@@ -9,6 +9,7 @@ import { idleRouteFields } from '../../node/config/rules/route-fields.ts'
 import { submissionErrors } from '../../node/config/submission/submission.ts'
 import { parseYaml, readYaml } from '../../node/config/yaml/yaml.ts'
 import { codeIn, readPage, type Code } from './manual-pages.ts'
+import { expandedOf, revisionOf } from '../../node/config/testing/revisions.ts'
 
 type Fields = Record<string, unknown>
 
@@ -33,7 +34,9 @@ function withAdditions(base: unknown, added: unknown): unknown {
 function problemsOfDocument(value: unknown): string[] {
   const result = parseYaml(JSON.stringify(value))
   return describe(
-    result.ok ? [...submissionErrors(result.document), ...idleRouteFields(result.document)] : result.problems,
+    result.ok
+      ? [...submissionErrors(revisionOf(result.document)), ...idleRouteFields(expandedOf(result.document))]
+      : result.problems,
   )
 }
 

@@ -6,6 +6,7 @@ import ava, { type ExecutionContext } from 'ava'
 import { freePort } from '../../testing/ports.ts'
 import { WildcardClients } from '../../node/child/placement/wildcard-clients.ts'
 import { Backend, Client, TestProxy, until } from '../../node/traffic/proxy/testing/proxy.ts'
+import { effectiveOf } from '../../node/config/testing/revisions.ts'
 
 const test = ava.serial
 const [a, b, c] = ['127.32.132.1', '127.32.132.2', '127.32.132.3']
@@ -31,7 +32,7 @@ class Site {
     const base = { port: this.proxy.port, pool: 'web' }
     const named = listeners.map((one, at) => ({ name: at === 0 ? 'web' : 'copy', ...base, ...one }))
     const document = { ...(this.proxy.document([memberPort]) as object), vips, listeners: named }
-    this.#clients.configure(await this.proxy.apply(document))
+    this.#clients.configure(effectiveOf(await this.proxy.apply(document)))
   }
 
   connect(address: string, port = this.proxy.port): Client {

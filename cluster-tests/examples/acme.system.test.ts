@@ -6,6 +6,7 @@ import { parse } from 'yaml'
 import { plansOf } from '../../node/features/acme/service/plan.ts'
 import { readConfiguration } from '../../node/cli/run-config.ts'
 import { validateDocument } from '../../node/config/validate.ts'
+import { revisionOf } from '../../node/config/testing/revisions.ts'
 
 const file = join(import.meta.dirname, '../../docs/examples', 'acme.yaml')
 
@@ -13,7 +14,7 @@ test('the example uses all three challenges', (t) => {
   const read = validateDocument(parse(readFileSync(file, 'utf8')))
   if (!read.ok) throw new Error(JSON.stringify(read.problems))
   t.deepEqual(
-    [...plansOf(read.document).values()].map(({ challenge }) => challenge),
+    [...plansOf(revisionOf(read.document)).values()].map(({ challenge }) => challenge),
     ['http-01', 'tls-alpn-01', 'dns-01'],
   )
 })
@@ -26,5 +27,9 @@ test('haechi run refuses it, and names the field and the cause', async (t) => {
 test('acme-delegated.yaml solves dns-01 from its own zone, without a provider', (t) => {
   const read = validateDocument(parse(readFileSync(join(file, '..', 'acme-delegated.yaml'), 'utf8')))
   if (!read.ok) throw new Error(JSON.stringify(read.problems))
-  t.like(plansOf(read.document).get('wiki'), { challenge: 'dns-01', provider: undefined, profile: 'shortlived' })
+  t.like(plansOf(revisionOf(read.document)).get('wiki'), {
+    challenge: 'dns-01',
+    provider: undefined,
+    profile: 'shortlived',
+  })
 })

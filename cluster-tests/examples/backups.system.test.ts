@@ -9,6 +9,7 @@ import { freePort } from '../../testing/ports.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { backupIs, nightly, weekly } from '../interop/backups.ts'
 import { apply, until } from '../interop/snmp.ts'
+import { revisionOf } from '../../node/config/testing/revisions.ts'
 
 const sftp = (change: object): object => ({ ...nightly, sftp: { ...nightly.sftp, ...change } })
 const s3 = (change: object): object => ({ ...weekly, s3: { ...weekly.s3, ...change } })
@@ -42,9 +43,9 @@ test('operators and tokens that are limited to topics cannot add the example', (
     typeof result.document,
     typeof result.document,
   ]
-  t.truthy(authorize({ role: 'operator' }, ...change))
-  t.truthy(authorize({ role: 'administrator', token: { topics: ['configuration'] } }, ...change))
-  t.falsy(authorize({ role: 'administrator' }, ...change))
+  t.truthy(authorize({ role: 'operator' }, revisionOf(...change)))
+  t.truthy(authorize({ role: 'administrator', token: { topics: ['configuration'] } }, revisionOf(...change)))
+  t.falsy(authorize({ role: 'administrator' }, revisionOf(...change)))
 })
 
 test('an upload that was stored before a crash is not repeated, and a refused deletion raises the alarm', async (t) => {

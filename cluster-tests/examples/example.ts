@@ -15,12 +15,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import { untilWith } from '../../testing/until.ts'
-import { expandSites } from '../../node/config/expansion/expand.ts'
 import { parseYaml } from '../../node/config/yaml/yaml.ts'
-import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
+import type { ExpandedDocument } from '../../node/config/schema/document.ts'
 import { isUnixAddress, socketPathOf } from '../../node/config/values/unix-address.ts'
 import { startHaechi, type StandaloneOptions } from '../lab/standalone.ts'
 import { addressesOf } from '../../node/config/values/listener-address.ts'
+import { expandedOf } from '../../node/config/testing/revisions.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -56,7 +56,7 @@ export interface ExampleRequest {
 
 export interface Example {
   /** With the listeners and pools of its sites. */
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly pid: number
   /** Everything that the process has logged. */
   log(): string
@@ -101,11 +101,11 @@ export function startExample(t: ExecutionContext, name: string, options: Example
   return startText(t, name, readFileSync(join(root, 'docs/examples', `${name}.yaml`), 'utf8'), options)
 }
 
-function documentOf(name: string, text: string): ConfigurationDocument {
+function documentOf(name: string, text: string): ExpandedDocument {
   const parsed = parseYaml(text)
   if (!parsed.ok)
     throw new Error(`${name}: ${parsed.problems.map(({ field, message }) => `${field}: ${message}`).join('; ')}`)
-  return expandSites(parsed.document)
+  return expandedOf(parsed.document)
 }
 
 /** @throws when there is nothing to change */

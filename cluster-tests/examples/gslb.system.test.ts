@@ -11,6 +11,7 @@ import type { ConfigurationDocument } from '../../node/config/schema/document.ts
 import { siteService } from '../../node/features/gslb/testing/service.ts'
 import { countryDatabase } from '../../node/traffic/proxy/testing/mmdb.ts'
 import { startExample, until } from './example.ts'
+import { effectiveOf } from '../../node/config/testing/revisions.ts'
 
 const [seoul, oslo, sorry] = ['127.32.1.1', '127.32.2.1', '127.32.3.1']
 
@@ -57,7 +58,7 @@ test('the zone follows the client, a drain at the other site, its challenges, an
       listeners: listeners.slice(0, 1),
       gslb: { ...gslb!, site: 'oslo', sites },
     }
-    other.configure(document)
+    other.configure(effectiveOf(document))
     return other.listen(document)
   }
   await configureOther('')

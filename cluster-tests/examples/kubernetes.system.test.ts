@@ -11,6 +11,7 @@ import type { Ingress, Service } from '../../node/features/kubernetes/service/mo
 import { planDocument } from '../../node/features/kubernetes/service/plan/plan.ts'
 import { plan as planOf, service as serviceOf } from '../../node/features/kubernetes/service/plan/testing/plans.ts'
 import { inSlices } from '../../node/base/slices/slices.ts'
+import { revisionOf } from '../../node/config/testing/revisions.ts'
 
 const pathOf = (file: string): string => join(import.meta.dirname, '../../docs/examples', file)
 const read = (file: string): string => readFileSync(pathOf(file), 'utf8')
@@ -25,7 +26,7 @@ test('the controller turns shop.yaml into kubernetes-managed.yaml', async (t) =>
   const document = validated(parse(read('kubernetes.yaml')))
   const [, service, ingress] = parseAllDocuments(read('kubernetes/shop.yaml')).map((one): unknown => one.toJS())
   const input = {
-    document,
+    active: revisionOf(document),
     connection: 'prod',
     settings: document.discovery!.kubernetes[0]!.controller!,
     services: [service as Service],
@@ -51,5 +52,5 @@ test('haechi run refuses a controller', async (t) => {
 })
 
 test('kubernetes-policy.yaml can be submitted', (t) => {
-  t.deepEqual(submissionErrors(validated(parse(read('kubernetes-policy.yaml')))), [])
+  t.deepEqual(submissionErrors(revisionOf(validated(parse(read('kubernetes-policy.yaml'))))), [])
 })

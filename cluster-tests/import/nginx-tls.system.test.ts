@@ -3,7 +3,7 @@ import test from 'ava'
 import { TestAuthority } from '../../node/traffic/proxy/testing/certificates.ts'
 import { certificateDirectory, secureMember, secureRequest } from '../examples/tls.ts'
 import { startImported } from './imported.ts'
-import { expandSites } from '../../node/config/expansion/expand.ts'
+import { expandedOf } from '../../node/config/testing/revisions.ts'
 
 test('an imported nginx.conf with TLS keeps its redirect, certificates, headers and limits', async (t) => {
   const authority = await TestAuthority.create('site')
@@ -20,7 +20,7 @@ test('an imported nginx.conf with TLS keeps its redirect, certificates, headers 
     notes,
     /haechi certificate put shop \/etc\/letsencrypt\/live\/shop\/fullchain\.pem --key \/etc\/letsencrypt\/live\/shop\/privkey\.pem\n/,
   )
-  t.is(expandSites(document).listeners[1]!.routes.at(-1)!.maxRequestBodyBytes, 10 * 1024 * 1024)
+  t.is(expandedOf(document).listeners[1]!.routes.at(-1)!.maxRequestBodyBytes, 10 * 1024 * 1024)
 
   const moved = await request({ path: '/a?b', headers: { Host: 'shop.example.com' } })
   t.is(moved.status, 301)

@@ -37,6 +37,7 @@ import {
 } from './draw.ts'
 import { acceptsClients, canAnnounce, reachesMember, servedBy } from './model.ts'
 import type { Move, Observation, ScopeObservation } from './verdict.ts'
+import { effectiveOf } from '../../node/config/testing/revisions.ts'
 
 /** The times after each step at which the nodes are compared. */
 const ticksMs = [0, 1000, 5000, 6000, 21_000, 27_000]
@@ -80,7 +81,7 @@ export class Simulation {
     const { vips, mode } = draw.layout
     this.#draw = draw
     this.#document = validDocument(draw.layout)
-    this.#services = servicesOf(this.#document)
+    this.#services = servicesOf(effectiveOf(this.#document))
     const held = mode === 'active-active' ? [] : vips
     for (const own of Object.values(this.#own)) {
       own.useServices(this.#services.list)
@@ -159,8 +160,8 @@ export class Simulation {
     )
     const routes = (one: NodeName): number[] => (this.#has(one, 'no-default-route') ? [] : [4, 6])
     own.dataPlane = [
-      ...poolFaults(this.#document, this.#services, new Map(lostByVip)),
-      ...defaultRouteFaults(this.#document, this.#services, routes(node), [routes(otherNode(node))]),
+      ...poolFaults(effectiveOf(this.#document), this.#services, new Map(lostByVip)),
+      ...defaultRouteFaults(effectiveOf(this.#document), this.#services, routes(node), [routes(otherNode(node))]),
     ]
     return own.measure(this.#gateways(node), this.#nowMs, { results: this.#probe(node), peers })
   }

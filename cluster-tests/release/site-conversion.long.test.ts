@@ -16,6 +16,7 @@ import { TestProxy } from '../../node/traffic/proxy/testing/proxy.ts'
 import { authority, materialOf } from '../../node/traffic/proxy/testing/tls.ts'
 import { freePort } from '../../testing/ports.ts'
 import { checkOut, unavailableReason } from './checkout.ts'
+import { revisionOf } from '../../node/config/testing/revisions.ts'
 
 const { HAECHI_SEED = '1', HAECHI_SEQUENCES = '40' } = process.env
 const release = '0.7.0'
@@ -130,7 +131,9 @@ function drawCommand(hosts: string[], servers: string[], ports: number[]): [stri
       }
       const before = valid(made)
       const names = siteNames({ listeners: before.listeners })
-      const { document: after, refused } = atOnce(convertSites(before, names, certificateFinder(before, store)))
+      const { document: after, refused } = atOnce(
+        convertSites(revisionOf(before), names, certificateFinder(before, store)),
+      )
       const responsesWith = async (document: object) => {
         await proxy.apply(document)
         const hosts = [...names.map((name) => name.replace('*', 'any')), 'unknown.test']

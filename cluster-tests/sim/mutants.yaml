@@ -368,8 +368,8 @@
   tests: [node/changes/authorization/grants.test.ts]
 - name: a purge is checked for its first host only
   file: node/changes/authorization/authorize.ts
-  find: "hosts.map((host) => siteOfHost(host, document))"
-  replace: "hosts.slice(0, 1).map((host) => siteOfHost(host, document))"
+  find: "hosts.map((host) => siteOfHost(host, active))"
+  replace: "hosts.slice(0, 1).map((host) => siteOfHost(host, active))"
   tests: [node/changes/authorization/grants.test.ts]
 - name: a deleted user's pending change runs as an operator
   file: node/changes/authorization/principal.ts

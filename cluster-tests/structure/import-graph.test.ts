@@ -91,14 +91,14 @@ const rules = [
     to: { path: '^(consensus|vip|node/(api|cli|state/(?!sessions/)|services|features/\\w+/(service/|api|cli)))' },
   },
   {
-    name: 'the console imports only node/api, the API schemas of features, the field metadata, the expansion of sites, the rule of inheritance, the places of listeners, the service templates, the readers of text, certificate files and access lists, the three-way merge, the query that accepts effects, the judgment of members and the texts of findings',
+    name: 'the console imports only node/api, the API schemas of features, the field metadata, the revision, the expansion of sites, the rule of inheritance, the places of listeners, the service templates, the readers of text, certificate files and access lists, the three-way merge, the query that accepts effects, the judgment of members and the texts of findings',
     from: { path: consoleCode, pathNot: '^webui/(fixture|browser)/' },
     to: {
       path: '^(node|consensus|vip|cluster-tests)/',
       pathNot: [
         apiTypes,
         '^node/config/(field-metadata|access-list-file|change/three-way|templates/\\w+|values/(compare|fields|host-patterns|listener-address|route-kinds|server-url|text))\\.ts$',
-        '^node/config/(expansion/(expand|origins|own-pools|site-routes|write-back)|inheritance/\\w+|sites/reach)\\.ts$',
+        '^node/config/(expansion/(expand|origins|own-pools|site-routes|write-back)|inheritance/\\w+|revision/revision|sites/reach)\\.ts$',
         '^node/changes/effects/accept-query\\.ts$',
         '^node/traffic/certificates/file-text\\.ts$',
         '^node/observe/findings/(member-state|texts)\\.ts$',

@@ -1,13 +1,12 @@
 /** All effects of a draft: its hazards, and those on open connections and on the sample of recent requests. */
 import { reviewMessages } from '../../messages/en/review.ts'
 import { coded } from '../../messages/message.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { EffectiveDocument } from '../config/schema/document.ts'
 import { same } from '../config/values/same.ts'
 import type { RequestedRefusals } from './review/harmless-refusals.ts'
 import { gap, reviewDraft, type Review } from './review/review.ts'
 import { RequestSamples } from './review/sample/service.ts'
 import { withServerOverrides } from './effects/server-overrides.ts'
-import { effectiveDocument } from '../config/expansion/effective.ts'
 import { effectsOf, maxEffects } from './review/connections.ts'
 import { hasRole, type UserPrincipal } from './authorization/principal.ts'
 import { inSlices, inTurn } from '../base/slices/slices.ts'
@@ -42,9 +41,9 @@ import type { Hazard } from './review/model/hazard.ts'
 import type { Stores } from './validation.ts'
 import { storeHazards } from './uploads/hazards.ts'
 import { unfitClientCertificates } from './effects/client-certificates.ts'
-import { expandSites } from '../config/expansion/expand.ts'
 import { inStored } from '../config/expansion/origins.ts'
 import { movedSites } from './effects/moved-sites.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 export interface EffectOptions extends Accepted {
   /** The plan is only shown. */
@@ -85,14 +84,14 @@ const warningKinds = unreadyKinds.union(new Set(['pool-empty', 'managed-removed'
 const maxConcurrentReviews = 4
 const running = new Set<Promise<Review>>()
 
-/** @param draft a document with its secrets sealed */
+/** @param draft with its secrets sealed */
 export async function reviewOf(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
   caller: Caller,
   context: ChangeContext,
 ): Promise<DraftReview> {
-  if (same(active, draft)) return {}
+  if (same(active.stored, draft.stored)) return {}
   const overview = await context.overviewInSlices(false)
   const review = await assess(active, draft, caller, context, overview)
   const mayProbe = caller.wantsReplay !== false && hasRole(caller.principal, 'operator') && caller.isForbidden !== true
@@ -112,8 +111,8 @@ export async function reviewOf(
  * miss. Its replay waits for its turn, and is never skipped.
  */
 export async function hardEffectsOf(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
   options: EffectOptions,
   context: ChangeContext,
 ): Promise<{ readonly effects: Effect[]; readonly outlook: Review['outlook'] }> {
@@ -129,8 +128,8 @@ export async function hardEffectsOf(
 }
 
 async function allEffects(
-  storedActive: ConfigurationDocument,
-  storedDraft: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
   { hazards: replayed, outlook }: Review,
   context: ChangeContext,
   overview: ClusterOverview,
@@ -148,7 +147,6 @@ async function allEffects(
   }: EffectOptions,
   mayProbe: boolean,
 ): Promise<Effect[]> {
-  const [active, draft] = [expandSites(storedActive), expandSites(storedDraft)]
   const { discovery } = context.state()
   const [was, now] = [withListCopies(active, context.state()), withListCopies(draft, context.state())]
   const before = await inTurn(() => withServerOverrides(was, discovery, overview.pools))
@@ -161,49 +159,56 @@ async function allEffects(
   const readSample = () => context.services.get(RequestSamples).read()
   const known = await inSlices(hazardsOf(before, after, facts))
   const hazards = [
-    ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
-    ...(await unreachableListeners(active, draft, context.services.get(ListenerChecks))),
-    ...(await inSlices(hiddenWildcards(active, draft))),
-    ...replacedVips(active.vips, draft.vips, overview.vips, interfaceOf),
-    ...splitBrainRisks(active, draft, overview),
-    ...withdrawnVips(active, effectiveDocument(after), overview),
+    ...(await context.services.get(VipPlacement).hazards(active.stored.vips, draft.stored.vips)),
+    ...(await unreachableListeners(active.expanded, draft.expanded, context.services.get(ListenerChecks))),
+    ...(await inSlices(hiddenWildcards(active.expanded, draft.expanded))),
+    ...replacedVips(active.stored.vips, draft.stored.vips, overview.vips, interfaceOf),
+    ...splitBrainRisks(active.expanded, draft.expanded, overview),
+    ...withdrawnVips(active.expanded, after.effective, overview),
     ...known,
     ...(mayProbe ? await closedMembers(before, after, facts.shifts, overview.pools, context, dryRun) : []).filter(
       ({ object }) => !known.some((one) => one.kind === 'pool-down' && one.object === object),
     ),
-    ...(await inSlices(riskyFilters(active, draft))),
-    ...(await inSlices(enabledServers(active, draft, overview.pools))),
-    ...narrowedMaintenance(active, draft),
-    ...meshSwitches(active, draft, overview.pools),
-    ...(await inSlices(lostHosts(active, draft))),
-    ...restrictedServices(active, draft),
-    ...lostUsers(active, draft, context.state().users),
+    ...(await inSlices(riskyFilters(active.expanded, draft.expanded))),
+    ...(await inSlices(enabledServers(active.expanded, draft.expanded, overview.pools))),
+    ...narrowedMaintenance(active.expanded, draft.expanded),
+    ...meshSwitches(active.expanded, draft.expanded, overview.pools),
+    ...(await inSlices(lostHosts(active.expanded, draft.expanded))),
+    ...restrictedServices(active.expanded, draft.expanded),
+    ...lostUsers(active.expanded, draft.expanded, context.state().users),
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
-    ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
+    ...(await inSlices(unfitClientCertificates(active.expanded, draft.expanded, stores ?? context.state()))),
     ...(stores === undefined ? [] : await storeHazards(draft, (name) => stores.certificate(name), context)),
     ...(await inSlices(riskySettings(active, draft))),
-    ...(await unusedPolicies(active, draft, facts.validNames, mayProbe ? readSample : undefined)),
+    ...(await unusedPolicies(active.expanded, draft.expanded, facts.validNames, mayProbe ? readSample : undefined)),
   ]
-  const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
+  const live = await inTurn(() => effectsOf(before.effective, after.effective, overview))
   const { managers } = context.state()
-  const part = { isAddition: form === 'addition', writer: manager, managers, isDown: outagesIn(before, overview.pools) }
+  const part = {
+    isAddition: form === 'addition',
+    writer: manager,
+    managers,
+    isDown: outagesIn(before.effective, overview.pools),
+  }
   const foreign = [
-    ...(await inTurn(() => managerEffects(storedActive, storedDraft, managers, manager, form === 'whole'))),
+    ...(await inTurn(() => managerEffects(active.stored, draft.stored, managers, manager, form === 'whole'))),
     ...(form === undefined
       ? []
-      : await inSlices(form === 'whole' ? removedSites(active, draft) : takenObjects(storedActive, storedDraft, part))),
+      : await inSlices(
+          form === 'whole' ? removedSites(active.expanded, draft.expanded) : takenObjects(active, draft, part),
+        )),
   ]
   const previous = () => documentAt(context.state(), context.state().revision - 1)
   const regained = returnsEarlier
-    ? [...regainedRoles(storedActive, storedDraft), ...regainedUsers(storedActive, storedDraft, previous)]
+    ? [...regainedRoles(active.stored, draft.stored), ...regainedUsers(active.stored, draft.stored, previous)]
     : []
   // Numbers of connections change with the traffic, so they are no part of an id.
   const all = [
     ...given,
     ...regained,
     ...foreign,
-    ...movedSites(storedActive, storedDraft),
-    ...inStored(storedDraft, [
+    ...movedSites(active, draft),
+    ...inStored(draft.expansion, [
       ...replayed.toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE)),
       ...hazards,
     ]),
@@ -227,8 +232,8 @@ async function allEffects(
 }
 
 async function assess(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
   { principal, wantsReplay = true }: Caller,
   context: ChangeContext,
   overview: ClusterOverview,
@@ -241,15 +246,14 @@ async function assess(
 }
 
 async function replayInTurn(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
   context: ChangeContext,
   { pools }: ClusterOverview,
   requested?: RequestedRefusals,
 ): Promise<Review> {
   while (running.size >= maxConcurrentReviews) await Promise.race(running).catch(() => undefined)
-  const enforced = (document: ConfigurationDocument) =>
-    effectiveDocument(withListCopies(expandSites(document), context.state()))
+  const enforced = (revision: Revision): EffectiveDocument => withListCopies(revision, context.state()).effective
   const before = enforced(active)
   const circumstances = { requested, isDown: outagesIn(before, pools) }
   const review: Promise<Review> = reviewDraft(before, enforced(draft), context.services, circumstances).finally(() =>

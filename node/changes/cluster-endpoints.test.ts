@@ -2,6 +2,7 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { takenFromCluster } from './cluster-endpoints.ts'
 import type { ClusterContext } from './context.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 const cluster = [
   { id: 'n1', role: 'node', address: '10.0.0.1:7400', apiAddress: '10.0.1.1:8443' },
@@ -19,10 +20,10 @@ function refusedFields(next: object, active: object = {}, voters = cluster): str
   const peers = [{ peer: { id: 'n2' }, paths: [{ name: 'eth1', address: '10.0.2.2' }] }]
   const context = {
     selfId: 'n1',
-    state: () => ({ document: complete(active) }),
+    state: () => ({ active: revisionOf(complete(active)) }),
     heart: () => ({ consensus: { membership: { voters, learners: [] }, peers } }),
   } as unknown as ClusterContext
-  return takenFromCluster(complete(next) as ConfigurationDocument, context).map(({ field }) => field)
+  return takenFromCluster(revisionOf(complete(next) as ConfigurationDocument), context).map(({ field }) => field)
 }
 
 test('a listener on the API port or consensus port of any node is refused', (t) => {

@@ -9,14 +9,14 @@ import { fieldProblem } from '../config/problem-text.ts'
 import type { NodeHost } from '../config/rules/feature.ts'
 import { hasHttp3 } from '../config/rules/http3.ts'
 import { ProblemList } from '../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../config/schema/document.ts'
 import { isDisabled } from '../config/schema/effective.ts'
 import { isLoopback, joinHostPort, kindOf } from '../config/values/address.ts'
 import { entriesWith } from '../config/values/per-part.ts'
 import { canonicalHost, collide, sharePort, type ConfiguredPort, type PortUse } from '../config/values/port-use.ts'
 import type { ClusterContext } from './context.ts'
-import { expandSites } from '../config/expansion/expand.ts'
 import { problemsOfExpanded } from '../config/expansion/origins.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 /** A node or a witness. */
 interface Machine extends NodeHost {
@@ -40,19 +40,19 @@ interface Conflict {
   readonly message: Message
 }
 
-/** The conflicts that `document` adds. Those of the active document do not block other changes. */
-export const takenFromCluster = (stored: ConfigurationDocument, context: ClusterContext): Problem[] =>
-  problemsOfExpanded(stored, (document) => newConflicts(document, context))
+/** The conflicts that `draft` adds. Those of the active document do not block other changes. */
+export const takenFromCluster = (draft: Revision, context: ClusterContext): Problem[] =>
+  problemsOfExpanded(draft.expansion, (document) => newConflicts(document, context))
 
-function newConflicts(document: ConfigurationDocument, context: ClusterContext): Problem[] {
+function newConflicts(document: ExpandedDocument, context: ClusterContext): Problem[] {
   const machines = machinesOf(context)
-  const conflictsOf = (one: ConfigurationDocument): Conflict[] => [
+  const conflictsOf = (one: ExpandedDocument): Conflict[] => [
     ...addressConflicts(one, machines),
     ...portConflicts(one, machines),
   ]
   const conflicts = conflictsOf(document)
   if (conflicts.length === 0) return []
-  const stored = new Set(conflictsOf(expandSites(context.state().document)).map(({ key }) => key))
+  const stored = new Set(conflictsOf(context.state().active.expanded).map(({ key }) => key))
   const problems = new Map<string, Problem>()
   for (const { key, field, message } of conflicts)
     if (!stored.has(key) && !problems.has(field)) problems.set(field, fieldProblem(field, message))
@@ -89,7 +89,7 @@ function machinesOf(context: ClusterContext): Machine[] {
   })
 }
 
-function* addressConflicts({ vips, pools }: ConfigurationDocument, machines: readonly Machine[]): Generator<Conflict> {
+function* addressConflicts({ vips, pools }: ExpandedDocument, machines: readonly Machine[]): Generator<Conflict> {
   // A loopback VIP is only listened on, so it takes the address from nobody.
   const ownersOf = (address: string): Machine[] =>
     machines.filter(({ addresses }) => addresses.includes(address) && !isLoopback(address))
@@ -108,7 +108,7 @@ function* addressConflicts({ vips, pools }: ConfigurationDocument, machines: rea
     }
 }
 
-function* portConflicts(document: ConfigurationDocument, machines: readonly Machine[]): Generator<Conflict> {
+function* portConflicts(document: ExpandedDocument, machines: readonly Machine[]): Generator<Conflict> {
   const nodes = machines.filter(({ isWitness }) => !isWitness)
   const listeners = listenerPorts(document)
   const forwardsQuic = nodes.length > 1 && document.listeners.some((one) => hasHttp3(one) && !isDisabled(one))

@@ -11,10 +11,10 @@ import { effectiveMonitors } from '../features/monitors/service/disabled-targets
 import { xdsRules } from '../features/xds/rules.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
-import { effectiveDocument } from '../config/expansion/effective.ts'
 import { reservedPortsOf } from '../config/rules/shared-ports.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { validateInput } from '../config/typed.ts'
+import { effectiveOf, revisionOf } from '../config/testing/revisions.ts'
 
 const off = { enabled: false }
 const deny = { name: 'deny', paths: ['/admin'], respond: { status: 403 } }
@@ -32,7 +32,7 @@ function documentOf(listeners: readonly object[], sections: object = {}): Config
 }
 
 const hazards = (before: object, after: object): string[] =>
-  atOnce(hazardsOf(documentOf([before]), documentOf([after]))).map(
+  atOnce(hazardsOf(revisionOf(documentOf([before])), revisionOf(documentOf([after])))).map(
     ({ kind, field, isHard }) => `${kind} ${field} ${isHard}`,
   )
 
@@ -41,8 +41,8 @@ test('descriptions become one line, and do not reach the data plane', (t) => {
   const plain = documentOf([{ routes: [site] }])
   const described = documentOf([{ description, enabled: true, routes: [{ ...site, description }] }])
   t.is(described.listeners[0]!.description, '쇼핑몰 team')
-  t.is(effectiveDocument(plain), plain)
-  t.deepEqual(effectiveDocument(described), plain)
+  t.is(effectiveOf(plain), plain)
+  t.deepEqual(effectiveOf(described), plain)
   t.throws(() => documentOf([{ description: '\u001b[2J' }]), { message: /description/ })
 })
 
@@ -52,11 +52,11 @@ test('routes that pass TLS through can be disabled and described', (t) => {
     { protocol: 'tls-passthrough', routes: [route] },
     { ...https, routes: [{ ...route, passthrough: true }] },
   ])
-    t.deepEqual(effectiveDocument(documentOf([listener])).listeners[0]!.routes, [])
+    t.deepEqual(effectiveOf(documentOf([listener])).listeners[0]!.routes, [])
 })
 
 test('a wildcard listener does not get the clients of a disabled listener', (t) => {
-  const document = forProxy({ ...effectiveDocument(documentOf([off, { name: 'any', address: '0.0.0.0' }])) })
+  const document = forProxy({ ...effectiveOf(documentOf([off, { name: 'any', address: '0.0.0.0' }])) })
   t.deepEqual(reservedPortsOf(document.listeners[0]!, document), [{ address: '192.0.2.1', port: 80, portEnd: 80 }])
 })
 
@@ -106,7 +106,9 @@ test('enabling a route in front of a guard is reported at the position of the gu
 test('an operator cannot bypass a script or expose a Unix socket by switching a route', (t) => {
   const isAllowed = (routes: (enabled: boolean) => object[], sections: object = {}): boolean => {
     const [before, after] = [true, false].map((enabled) => documentOf([{ routes: routes(enabled) }], sections))
-    return authorize({ name: 'kim', role: 'operator' } as Principal, before!, after!) === undefined
+    return (
+      authorize({ name: 'kim', role: 'operator' } as Principal, revisionOf(before!), revisionOf(after!)) === undefined
+    )
   }
   const scripts = [{ name: 'check', source: 'function onRequest() {}' }]
   const scripted = { ...site, scripts: ['check'] }
@@ -120,7 +122,7 @@ test('an operator cannot bypass a script or expose a Unix socket by switching a 
 test('the route tester skips a disabled route', (t) => {
   const document = documentOf([{ routes: [{ ...deny, ...off }, site] }])
   const question = { method: 'GET', target: '/admin', host: 'a.test', headers: [], source: '192.0.2.9' }
-  t.is(explainRoute(document, document.listeners[0]!, question).route, 'site')
+  t.is(explainRoute(revisionOf(document), document.listeners[0]!, question).route, 'site')
 })
 
 test('only the monitors of disabled listeners and sites pause', (t) => {
@@ -142,13 +144,13 @@ test('ACME uses an enabled listener, and warns if there is none', (t) => {
     certificates: [{ name: 'a', hosts: ['a.test'] }],
   }
   const partly = documentOf([off, https], { acme })
-  t.is(plansOf(partly).get('a')!.challenge, 'tls-alpn-01')
+  t.is(plansOf(revisionOf(partly)).get('a')!.challenge, 'tls-alpn-01')
   t.deepEqual(acmeRules.warnings!(partly), [])
   t.like(acmeRules.warnings!(documentOf([off], { acme })), [{ field: '/acme/certificates/0' }])
 })
 
 test('GSLB reports a disabled listener as unavailable, not as starting', (t) => {
-  const report = new LocalListeners('n1').report(effectiveDocument(documentOf([off])), [], 0)
+  const report = new LocalListeners('n1').report(effectiveOf(documentOf([off])), [], 0)
   t.like(report, [{ name: 'web', available: false, checking: undefined }])
 })
 

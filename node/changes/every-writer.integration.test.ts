@@ -9,6 +9,7 @@ import { commandLevel } from '../state/level.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
 import { Scheduler } from './scheduler.ts'
 import { WatchRunner } from './watch-runner.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 const actor = { name: 'system', from: '', node: 'n1' }
 const passphrase = 'correct horse battery'
@@ -100,7 +101,10 @@ test('every writer reports a move to a pool that is down in the same words, and 
   }
   const facts = { pools: node.overview(false).pools, validNames: () => [], placement: node.services.get(VipPlacement) }
   const controller = (warn) =>
-    logHardEffects(node.state().document, node.state().findRevision(2)!.document, { ...facts, warn })
+    logHardEffects(revisionOf(node.state().document), revisionOf(node.state().findRevision(2)!.document), {
+      ...facts,
+      warn,
+    })
   t.is(await outputOf(controller), `${text}\n`)
 })
 

@@ -7,7 +7,6 @@ import { randomBytes } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { inputCount } from '../../testing/input-count.ts'
 import { atOnce } from '../base/slices/steps.ts'
-import { effectiveDocument } from '../config/expansion/effective.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { siteGuardNames } from '../config/values/guards.ts'
 import { AuthService } from '../features/auth/service/service.ts'
@@ -26,6 +25,7 @@ import { isServed } from './exposure/view.ts'
 import { shareOf } from './review/model/prediction.ts'
 import { Replay } from './review/replay.ts'
 import { recorded } from './review/testing/requests.ts'
+import { effectiveOf, revisionOf } from '../config/testing/revisions.ts'
 
 const seed = process.env['HAECHI_SEED'] ?? '1'
 const clientsPerDocument = 15
@@ -112,7 +112,7 @@ const predictors: Record<string, Predictor> = {
   async 'the route tester'(document, exchanges) {
     const predictions: string[] = []
     for (const { request } of exchanges) {
-      const { status, pools, filters } = await explainRequest(document, document.listeners[0]!, request)
+      const { status, pools, filters } = await explainRequest(revisionOf(document), document.listeners[0]!, request)
       // Its verdict on `access` is that of the address lists alone.
       const undecided = filters.findIndex(
         ({ name, refuses, settings }) =>
@@ -133,7 +133,7 @@ const predictors: Record<string, Predictor> = {
       return { ...one!, atMs, node: 'a' }
     })
     const services = { get: () => ({ locator: new Locator({ state: geoMemory }) }) }
-    const effective = effectiveDocument(document)
+    const effective = effectiveOf(document)
     const replay = new Replay(effective, effective, services as never)
     const { pairs } = atOnce(replay.run(new Map([[document.listeners[0]!, sample]])))[0]!
     return exchanges.map(({ code, result }, at) => {
@@ -148,7 +148,7 @@ const predictors: Record<string, Predictor> = {
     })
   },
   async 'the exposure'(document, exchanges) {
-    const model = atOnce(Model.of(document))
+    const model = atOnce(Model.of(revisionOf(document)))
     return exchanges.map(({ request: { method, host, target, source: address }, result }) => {
       const view = model.view(document.listeners[0]!, host)
       // A view has only the routes of its host, so it may accept a path that another host's routes make ambiguous.

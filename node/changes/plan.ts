@@ -15,6 +15,7 @@ import { madeFrom, operationalStateSteps, overwrittenObjects, rebase, type Draft
 import type { IntendedRefusals, Outlook } from './review/outlook.ts'
 import { emptyDocument, submissionProblems, unfitHere } from './validation.ts'
 import { newUnreadableSecrets, resealed } from './sealed-values.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 export interface ChangeRequest extends Draft, EffectOptions {
   readonly principal: Principal
@@ -28,13 +29,13 @@ export type Refusal =
   | { readonly denial: Denial }
   | { readonly problems: readonly Problem[] }
 
-/** An authorized and valid successor of `revision`, whose document is `active`. */
+/** An authorized and valid successor of `active`, whose number is `revision`. */
 export interface CheckedChange {
   readonly request: ChangeRequest
   readonly revision: number
-  readonly active: ConfigurationDocument
-  /** The next document, with its secrets sealed. */
-  readonly document: ConfigurationDocument
+  readonly active: Revision
+  /** The next revision, with its secrets sealed. */
+  readonly next: Revision
   readonly changes: readonly Change[]
   /** What the principal's rights were when the change was authorized. */
   readonly rights: unknown
@@ -62,12 +63,12 @@ export async function planChange(
   const { principal, source } = request
   // This is slow and precedes authorization, so only administrators can cause it.
   if (source === 'written' && isUserWithRole(principal, 'administrator'))
-    await inSlices(submissionSteps(request.document))
+    await inSlices(submissionSteps(context.state().active.next(request.document)))
   await inSlices(operationalStateSteps(request, context.state()))
   const checked = checkChange(context, request)
-  if (!('document' in checked)) return checked
+  if (!('next' in checked)) return checked
 
-  const { effects, outlook } = await hardEffectsOf(checked.active, checked.document, request, context)
+  const { effects, outlook } = await hardEffectsOf(checked.active, checked.next, request, context)
   // A grant does not include reading requests.
   const shown = isUserWithRole(principal, 'operator')
     ? effects
@@ -85,7 +86,7 @@ export async function planChange(
 /** The steps of `planChange` before the effects. They are synchronous, so they all see the same revision. */
 export function checkChange(context: ClusterContext, request: ChangeRequest): CheckedChange | Refusal {
   const { principal, base, dryRun = false } = request
-  const { document: active, revision } = context.state()
+  const { active, revision } = context.state()
   if (base === undefined && request.revision !== revision && !dryRun) return { conflicts: [] }
   const draft = request.source === 'written' ? { ...request, document: resealed(request.document, context) } : request
   const { result, conflicts, locate } = rebase(draft, context.state())
@@ -93,24 +94,23 @@ export function checkChange(context: ClusterContext, request: ChangeRequest): Ch
   if (!result.ok) return { problems: locate(result.problems) }
 
   // Sealing reuses the stored form of an unchanged secret. Other roles are authorized first, so they cannot test guesses.
-  const sealedFirst = isUserWithRole(principal, 'administrator')
-    ? sealSecrets(result.document, request, context)
-    : undefined
-  const denial = authorize(principal, active, sealedFirst ?? result.document)
+  const unsealed = active.next(result.document)
+  const seal = (): Revision => unsealed.next(sealSecrets(unsealed.stored, request, context))
+  const sealedFirst = isUserWithRole(principal, 'administrator') ? seal() : undefined
+  const denial = authorize(principal, active, sealedFirst ?? unsealed)
   if (denial !== undefined) return { denial: request.source === 'written' ? denial : denialOf(denial.skipped) }
-  const document = sealedFirst ?? sealSecrets(result.document, request, context)
+  const next = sealedFirst ?? seal()
 
-  const changes = diffDocuments(active, document)
-  const problems =
-    changes.length === 0 && request.stores === undefined ? [] : validate(result.document, request, context)
+  const changes = diffDocuments(active.stored, next.stored)
+  const problems = changes.length === 0 && request.stores === undefined ? [] : validate(unsealed, request, context)
   if (problems.length > 0) return { problems: locate(problems) }
   // A backup's unreadable secret was unreadable before, and must not prevent the recovery of everything else.
   const unreadable = request.source === 'backup' ? [] : newUnreadableSecrets(result.document, context)
   if (unreadable.length > 0) return { problems: locate(unreadable) }
-  const overwritten = overwrittenObjects(request, active, document)
+  const overwritten = overwrittenObjects(request, active.stored, next.stored)
   if (overwritten.length > 0) return { conflicts: overwritten }
 
-  const checked = { request, revision, active, document, changes, rights: rightsOf(principal) }
+  const checked = { request, revision, active, next, changes, rights: rightsOf(principal) }
   return { ...checked, recheck: async () => checkChange(context, repeated(checked)) }
 }
 
@@ -129,19 +129,20 @@ export function sealSecrets(
   return withSealedPasswords(document, mayCompare ? context.state().document : emptyDocument, context.directory)
 }
 
-function validate(
-  document: ConfigurationDocument,
-  { source, principal, stores }: ChangeRequest,
-  context: ClusterContext,
-): Problem[] {
+function validate(draft: Revision, { source, principal, stores }: ChangeRequest, context: ClusterContext): Problem[] {
   // A controller validates object by object, so that one fault does not hold back all other objects.
   if (source === 'controller') return []
-  if (source === 'written') return submissionProblems(document, context, principal)
+  if (source === 'written') return submissionProblems(draft, context, principal)
   // A backup cannot be edited, and may come from a cluster with other addresses.
-  return [...unfitHere(document, context, stores), ...(source === 'backup' ? [] : takenFromCluster(document, context))]
+  return [...unfitHere(draft, context, stores), ...(source === 'backup' ? [] : takenFromCluster(draft, context))]
 }
 
 /** The request that makes the checked change on a later revision. */
-function repeated({ request, revision, active, document }: Omit<CheckedChange, 'recheck'>): ChangeRequest {
-  return { ...request, document, intent: undefined, ...madeFrom({ revision, document: active }, request.base?.isWhole) }
+function repeated({ request, revision, active, next }: Omit<CheckedChange, 'recheck'>): ChangeRequest {
+  return {
+    ...request,
+    document: next.stored,
+    intent: undefined,
+    ...madeFrom({ revision, document: active.stored }, request.base?.isWhole),
+  }
 }

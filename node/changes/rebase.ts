@@ -39,7 +39,7 @@ export interface Draft {
   readonly intent?: Intent | undefined
 }
 
-type History = Pick<ClusterState, 'document' | 'revision' | 'findRevision'>
+type History = Pick<ClusterState, 'active' | 'document' | 'revision' | 'findRevision'>
 
 interface Rebased {
   /** The successor of the active document. */
@@ -92,7 +92,9 @@ export function rebase(draft: Draft, state: History): Rebased {
   if (!merged.result.ok || source === 'controller') return merged
   const { document } = merged.result
   const result =
-    source === 'written' ? protectManaged(document, active) : keepManaged(document, active, source === 'backup')
+    source === 'written'
+      ? protectManaged(document, state.active)
+      : keepManaged(document, state.active, source === 'backup')
   return { ...merged, result }
 }
 
@@ -107,7 +109,10 @@ export function* operationalStateSteps(draft: Draft, state: History): Steps<Vali
   const intent = draft.source === 'backup' ? ({ kind: 'rollback' } as const) : draft.intent
   const document = intent === undefined ? draft.document : withIntent(draft.document, originOf(draft, state), intent)
   if (document === draft.document) return { ok: true, document }
-  const result = yield* checkSteps(document, isValidated(draft.document) ? draft.document : state.document)
+  const result = yield* checkSteps(
+    document,
+    isValidated(draft.document) ? state.active.next(draft.document) : state.active,
+  )
   return result.ok ? result : { ok: false, problems: [...locator(draft.document, document)(result.problems)] }
 }
 
@@ -123,11 +128,11 @@ function mergeUserObjects({ document: draft, source, revision, base }: Draft, st
   if (source !== 'written' && hasSameUserObjects(origin, state.document)) return unmerged
   // The merge drops managed objects, so a user's edits to them are found first.
   const isComparable = source === 'written' && (base.isExact || revision !== base.revision)
-  const problems = isComparable ? managedProblems(draft, origin) : []
+  const problems = isComparable ? managedProblems(state.active.next(draft), origin) : []
   if (problems.length > 0) return { ...unmerged, result: { ok: false, problems } }
   const { document, conflicts } = mergeDocuments(origin, draft, state.document)
   return {
-    result: checkDocument(document, state.document),
+    result: checkDocument(document, state.active),
     ...(conflicts.length > 0 && { conflicts }),
     locate: locator(draft, document),
   }

@@ -12,7 +12,7 @@ import { documentAt, madeFrom, type Draft } from './rebase.ts'
 import { hasSameUserObjects } from '../config/change/rebase.ts'
 import { controllerActorName } from '../state/revisions/controller-changes.ts'
 import type { ClusterState } from '../state/machine/state.ts'
-import type { Revision } from '../state/types.ts'
+import type { HistoryEntry } from '../state/types.ts'
 import type { ClusterContext } from './context.ts'
 import { fieldProblem } from '../config/problem-text.ts'
 
@@ -41,21 +41,21 @@ export async function documentsAround(
 export async function revertDraft(revision: number, context: ClusterContext): Promise<Draft | RevertObstacle> {
   const documents = await documentsAround(revision, context)
   if ('missing' in documents) return documents
-  const earlier = context.state().document
+  const earlier = context.state().active
   const prepared = await inSlices(revertSteps(documents.before, documents.after, earlier))
   return inTurn((): Draft | RevertObstacle => {
-    const { document } = context.state()
-    const reverted = hasSameUserObjects(earlier, document)
+    const { active } = context.state()
+    const reverted = hasSameUserObjects(earlier.stored, active.stored)
       ? prepared
-      : atOnce(revertSteps(documents.before, documents.after, document))
+      : atOnce(revertSteps(documents.before, documents.after, active))
     if ('conflicts' in reverted) return { overlaps: reverted.conflicts.slice(0, maxConflicts).map(conflictOf) }
     return reverted.ok ? { source: 'stored', document: reverted.document, ...madeFrom(context.state()) } : reverted
   })
 }
 
 /** The newest revision of `manager`, or else the newest by a person or by the caller's own API token. */
-export function undoTarget(state: ClusterState, caller: string, manager: string | undefined): Revision | undefined {
-  const isTarget = ({ revision, author, comment, manager: recorded }: Revision): boolean => {
+export function undoTarget(state: ClusterState, caller: string, manager: string | undefined): HistoryEntry | undefined {
+  const isTarget = ({ revision, author, comment, manager: recorded }: HistoryEntry): boolean => {
     // The search must not pass an automatic rollback, and revert an older change instead.
     if (author === 'system') return manager === undefined || revision > 1
     // Revisions from before 0.4.0 record no manager.

@@ -82,7 +82,7 @@ async function planOf(schedule: Schedule, context: ChangeContext, nowEpochMs: nu
   const draft = draftOf(schedule, context)
   if ('reason' in draft) return draft
   const plan = await planChange(context, { ...draft, principal, accept: schedule.accept?.split(',') })
-  return 'document' in plan ? plan : obstacleOf(schedule, plan)
+  return 'next' in plan ? plan : obstacleOf(schedule, plan)
 }
 
 /** The schedule's document, rebased on the changes made since it was scheduled. */

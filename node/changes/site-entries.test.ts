@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { call, test, type World } from '../api/testing/api.ts'
 import { sharedContract } from '../api/testing/contract.ts'
-import { expandSites } from '../config/expansion/expand.ts'
 import { storedPointer } from '../config/expansion/origins.ts'
 import { validateInput } from '../config/typed.ts'
 import { TestAuthority } from '../traffic/proxy/testing/certificates.ts'
@@ -11,6 +10,7 @@ import { commandsOn } from './testing/commands.ts'
 import { redactionSteps } from '../operations/support/cleaned.ts'
 import { atOnce } from '../base/slices/steps.ts'
 import { dnsKey } from '../config/rules/dns.ts'
+import { expandedOf, revisionOf } from '../config/testing/revisions.ts'
 
 const shop = {
   name: 'shop',
@@ -44,7 +44,7 @@ function stored(value: object) {
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   return result.document
 }
-const expanded = (value: object) => expandSites(stored(value))
+const expanded = (value: object) => expandedOf(stored(value))
 
 async function prepare(world: World) {
   const commands = await commandsOn(world, {})
@@ -66,7 +66,9 @@ async function prepare(world: World) {
 
 /** JSON pointers of an expansion become those of its entries. */
 const withStoredPointers = (text: string, value: object): string =>
-  text.replaceAll(/(?<=[" ])\/(pools|listeners|acme)\/[\w/]+/g, (pointer) => storedPointer(stored(value), pointer))
+  text.replaceAll(/(?<=[" ])\/(pools|listeners|acme)\/[\w/]+/g, (pointer) =>
+    storedPointer(revisionOf(stored(value)).expansion, pointer),
+  )
 
 const withoutTimes = (text: string): string =>
   text.replaceAll(/("\w*(Ms|[rR]evision\w*|Index|PerSecond)":|revision )[\d.]+/g, '$1')
@@ -236,7 +238,7 @@ test('commands print and do the same as for the expansion', async (t) => {
       t.is(code, 0, `${line}: ${text}`)
       texts.push(withoutTimes(text))
     }
-    const { pools, listeners } = expandSites(t.context.node.state().document)
+    const { pools, listeners } = t.context.node.state().active.expanded
     return { texts, pools, listeners: listeners.toSorted((a, b) => a.name.localeCompare(b.name)) }
   }
   const ofEntries = await run(base)
@@ -306,8 +308,9 @@ test('parallel commands for different servers of one site all succeed', async (t
     [],
   )
   t.deepEqual(
-    expandSites(t.context.node.state().document)
-      .pools.slice(0, 3)
+    t.context.node
+      .state()
+      .active.expanded.pools.slice(0, 3)
       .map(({ members }) => members.map(({ weight, state }) => `${weight} ${state}`)),
     [['3 enabled', '1 drain', '1 enabled'], ['4 enabled', '1 enabled'], ['5 enabled']],
   )

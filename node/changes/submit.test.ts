@@ -11,6 +11,7 @@ import { validateDocument } from '../config/validate.ts'
 import { authorize } from './authorization/authorize.ts'
 import { planChange } from './plan.ts'
 import { madeFrom } from './rebase.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 const documentOf = (parts: object): ConfigurationDocument => ({
   haechi: 1,
@@ -27,7 +28,7 @@ const command = { kind: 'config-apply', actor, comment: '' } as const
 
 /** Whether a change is authorized. */
 const isAllowed = (principal: Principal, before: object, after: object): boolean =>
-  authorize(principal, documentOf(before), documentOf(after)) === undefined
+  authorize(principal, revisionOf(documentOf(before)), revisionOf(documentOf(after))) === undefined
 
 const member = { name: 'a', address: '192.0.2.10', port: 80 }
 

@@ -41,7 +41,7 @@ export async function submitChange(
         const result = await attempt(plan)
         return isConflict(result) ? next : result
       }
-      if (!('document' in next)) break
+      if (!('next' in next)) break
       const result = await attempt(next)
       if (!isConflict(result) || context.state().revision === next.revision) return result
     }
@@ -67,16 +67,16 @@ function attemptId(context: ClusterContext, id: string, revision: number): strin
 
 async function propose(
   context: ClusterContext,
-  { request: { principal }, rights, active, document, revision: expectRevision }: CheckedChange,
+  { request: { principal }, rights, active, next, revision: expectRevision }: CheckedChange,
   command: ChangeCommand,
   id?: string,
 ): Promise<ChangeResult> {
-  const entry = await inSlices(context.state().entryOf({ ...command, expectRevision, document }))
+  const entry = await inSlices(context.state().entryOf({ ...command, expectRevision, document: next.stored }))
   if ('code' in entry) {
     const { appliedIndex: index, revision } = context.state()
     return { ok: true, outcome: { ...entry, id: id ?? '', index, revision } }
   }
   // A right may have been revoked while the effects were found.
-  const denial = same(rights, rightsOf(principal)) ? undefined : authorize(principal, active, document)
+  const denial = same(rights, rightsOf(principal)) ? undefined : authorize(principal, active, next)
   return denial === undefined ? context.submit(entry, id) : { denial }
 }

@@ -1,7 +1,7 @@
 /** Checks a valid document against this cluster: its certificates, files, versions and sockets. */
 import { apiMessages } from '../../messages/en/api.ts'
 import { pairProblems } from '../config/rules/pair.ts'
-import type { ConfigurationDocument, Pool, Problem } from '../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Pool, Problem } from '../config/schema/document.ts'
 import { submissionErrors } from '../config/submission/submission.ts'
 import { unknownFiles } from '../services/files/references.ts'
 import { isUnixAddress } from '../config/values/unix-address.ts'
@@ -18,6 +18,7 @@ import { fieldLevels, newerFields, type FieldLevel } from '../config/levels.ts'
 import { certificateNamesOf, issuedKeyPairsOf } from '../config/schema/certificate-names.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import { problemsOfExpanded } from '../config/expansion/origins.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 /** Bounds the time that `managementSockets` takes on the main thread. */
 const maxCheckedSockets = 500
@@ -30,38 +31,31 @@ export interface Stores extends Pick<ClusterState, 'certificate'> {
 export const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
 
 /** What this cluster lacks for a valid document: certificates, files, a command level or a suitable membership. */
-export function unfitHere(
-  document: ConfigurationDocument,
-  context: ClusterContext,
-  stores: Stores = context.state(),
-): Problem[] {
+export function unfitHere(draft: Revision, context: ClusterContext, stores: Stores = context.state()): Problem[] {
+  const document = draft.stored
   return [
-    ...problemsOfExpanded(document, (expanded) => unknownCertificates(expanded, stores)),
-    ...unknownFiles(document, stores.files.list),
+    ...problemsOfExpanded(draft.expansion, (expanded) => unknownCertificates(expanded, stores)),
+    ...unknownFiles(draft, stores.files.list),
     ...unreadableUrls(document),
     // A restore brings its own copies.
-    ...(stores === context.state() ? missingLists(document, context.state()) : []),
+    ...(stores === context.state() ? missingLists(draft, context.state()) : []),
     ...newerThanCluster(document, context),
     ...pairProblems(document, membershipOf(context)),
   ]
 }
 
 /** Why a newly written document, not yet sealed, is refused. */
-export function submissionProblems(
-  document: ConfigurationDocument,
-  context: ClusterContext,
-  principal?: Principal,
-): Problem[] {
+export function submissionProblems(draft: Revision, context: ClusterContext, principal?: Principal): Problem[] {
   // Other roles cannot add sockets, and must not learn which files exist.
   const sockets =
     principal !== undefined && isUserWithRole(principal, 'administrator')
-      ? problemsOfExpanded(document, managementSockets)
+      ? problemsOfExpanded(draft.expansion, managementSockets)
       : []
   return [
-    ...unfitHere(document, context),
-    ...submissionErrors(document, context.state().document),
-    ...takenFromCluster(document, context),
-    ...refusedAddresses(document, context.state()),
+    ...unfitHere(draft, context),
+    ...submissionErrors(draft, context.state().active),
+    ...takenFromCluster(draft, context),
+    ...refusedAddresses(draft.stored, context.state()),
     ...sockets,
   ]
 }
@@ -70,7 +64,7 @@ const membershipOf = (context: ClusterContext): ClusterState['membership'] =>
   context.heart?.()?.consensus.membership ?? context.state().membership
 
 /** A document's references to certificates that are missing or of the wrong kind. */
-function unknownCertificates(document: ConfigurationDocument, state: Pick<ClusterState, 'certificate'>): Problem[] {
+function unknownCertificates(document: ExpandedDocument, state: Pick<ClusterState, 'certificate'>): Problem[] {
   const managed = issuedKeyPairsOf(document)
   const clashes = managed.flatMap(({ text: name, field }) =>
     state.certificate(name)?.kind === 'authority' ? [fieldProblem(field, apiMessages.nameOfAuthority({ name }))] : [],
@@ -126,7 +120,7 @@ const poolsWithSockets = entriesWhere(
 )
 
 /** This check gives a clear error. Each connection is checked too, because files change and differ between nodes. */
-function managementSockets({ pools }: ConfigurationDocument): Problem[] {
+function managementSockets({ pools }: ExpandedDocument): Problem[] {
   const problems: Problem[] = []
   let left = maxCheckedSockets
   for (const [index, { members }] of poolsWithSockets(pools))

@@ -3,7 +3,6 @@ import test from 'ava'
 import { isDeepStrictEqual } from 'node:util'
 import { inputCount } from '../../testing/input-count.ts'
 import { atOnce } from '../base/slices/steps.ts'
-import { effectiveDocument } from '../config/expansion/effective.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { explainRoute, headOf } from '../traffic/proxy/control/explain.ts'
 import { Walker, withoutQuery } from '../traffic/proxy/control/walk.ts'
@@ -21,6 +20,7 @@ import { Model } from './exposure/model.ts'
 import { isServed } from './exposure/view.ts'
 import { Replay } from './review/replay.ts'
 import { recorded } from './review/testing/requests.ts'
+import { effectiveOf, revisionOf } from '../config/testing/revisions.ts'
 
 const seed = process.env['HAECHI_SEED'] ?? '1'
 const requestsPerDocument = 40
@@ -72,7 +72,7 @@ type Comparison = (request: DrawnRequest, real: Result) => readonly [predicted: 
 const predictors: Record<string, (document: ConfigurationDocument) => Comparison> = {
   'the walk'(document) {
     const listener = document.listeners[0]!
-    const walker = atOnce(Walker.of(document, listener))
+    const walker = atOnce(Walker.of(effectiveOf(document), listener))
     return (request, real) => {
       if (request.source !== insider) return undefined
       const { passes, end } = walker.walk(headOf({ ...request, headers: [] })!, assumedClient(listener, insider, ''))
@@ -86,7 +86,7 @@ const predictors: Record<string, (document: ConfigurationDocument) => Comparison
   },
   'the route tester': (document) => (request, real) => {
     if (request.source !== insider) return undefined
-    const found = explainRoute(document, document.listeners[0]!, { ...request, headers: [] })
+    const found = explainRoute(revisionOf(document), document.listeners[0]!, { ...request, headers: [] })
     const { status, location, pools, target, memberHost: host } = found
     const layers = (found.sites ?? []).map(({ site, path }) => `sites/${site}${path && `/paths/${path}`}`)
     const last = found.outcome === 'refused' ? undefined : real.passes.at(-1)
@@ -101,14 +101,14 @@ const predictors: Record<string, (document: ConfigurationDocument) => Comparison
       ...one,
       node: 'a',
     }))
-    const replay = new Replay(effectiveDocument(document), effectiveDocument(document), undefined as never)
+    const replay = new Replay(effectiveOf(document), effectiveOf(document), undefined as never)
     const { outcome } = atOnce(replay.run(new Map([[document.listeners[0]!, sample]])))[0]!.pairs[0]![0].chances[0]!
     // It leaves out the final rewrite, whose variables a sample may lack.
     if ('pool' in outcome && real.status === 400) return undefined
     return ['pool' in outcome ? outcome.pool : outcome.status, real.pool || real.status]
   },
   exposure(document) {
-    const model = atOnce(Model.of(document))
+    const model = atOnce(Model.of(revisionOf(document)))
     return ({ method, host, target, source: address }, real) => {
       // A view has only the routes of its host, so it may accept a path that another host's routes make ambiguous.
       if (real.passes.length === 0 && target.includes('..')) return undefined

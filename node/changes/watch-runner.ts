@@ -78,7 +78,7 @@ export class WatchRunner {
     if ('conflicts' in plan) return
     if ('missing' in plan) return block(plan.missing)
     if ('denial' in plan) return block(plan.denial.forbidden)
-    if (!('document' in plan)) {
+    if (!('next' in plan)) {
       const problems = 'overlaps' in plan ? plan.overlaps : plan.problems
       return block(clauses(problems.slice(0, 3).map((one) => problemText(one, ''))))
     }
@@ -110,7 +110,7 @@ export class WatchRunner {
     } catch (error) {
       const checked = checkChange(this.#context, request)
       this.#log('warn', `the effects of a rollback are not known: ${String(error)}`)
-      return 'document' in checked ? { ...checked, effects: [], outlook: undefined } : checked
+      return 'next' in checked ? { ...checked, effects: [], outlook: undefined } : checked
     }
   }
 

@@ -27,9 +27,8 @@ import type { Monitoring } from './monitoring.ts'
 import { eachMember, type ReportSummary } from './own-report.ts'
 import type { Parts } from './parts.ts'
 import { poolsInMaintenance } from '../observe/usage/maintenance.ts'
-import { runningDocument } from '../state/passive.ts'
+import { runningRevision } from '../state/passive.ts'
 import { vipsInUse } from '../operations/backup/vips-in-use.ts'
-import { expandSites } from '../config/expansion/expand.ts'
 
 /** How much of the access log a new viewer gets. */
 const accessTailBytes = 256 * 1024
@@ -128,9 +127,9 @@ export function createContext(options: Options): NodeContext {
     requests: new ClusterRequests({ nodeId: options.identity.id, feed: proxy.requests, ...plane.peerLink }),
     accessSearch: new AccessSearch({ nodeId: options.identity.id, path: accessLogPath, peers: plane.peers }),
     services: plane.services,
-    memoryWarnings: (document) => plane.services.get(MemoryService).warningsOf(document),
+    memoryWarnings: (revision) => plane.services.get(MemoryService).warningsOf(revision),
     tryMember: (pool, member, limitMs) =>
-      tryResolved(dns, replica.state.document, pool, member, (one) => health.tryMember(pool, one, limitMs)),
+      tryResolved(dns, replica.state.active.effective, pool, member, (one) => health.tryMember(pool, one, limitMs)),
     vipsInUse,
     memberQuestion: plane.memberQuestion,
     scrapes: new Scrapes(),
@@ -143,13 +142,13 @@ export function createContext(options: Options): NodeContext {
         report: { ...summary, members: eachMember(plane) },
         state: monitoring.state,
         findings: monitoring.findings,
-        poolsInMaintenance: poolsInMaintenance(expandSites(replica.state.document)),
+        poolsInMaintenance: poolsInMaintenance(replica.state.active.expanded),
         heart: heart.status,
         revision: replica.state.revision,
         sessions: replica.state.sessionCount,
         sessionTable: plane.sessions.counters,
         traffic: proxy.traffic(),
-        discovery: plane.members.view(runningDocument(replica.state), replica.state.discovery).sources,
+        discovery: plane.members.view(runningRevision(replica.state).effective, replica.state.discovery).sources,
         droppedLogLines: droppedLogLines(),
         loopDelayMs: loopDelayMs(),
         alarms: replica.caughtUp ? monitoring.alarms.view() : undefined,

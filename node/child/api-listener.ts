@@ -9,7 +9,7 @@ import type { Log } from '../observe/node-log/log.ts'
 import { isLoopback } from '../config/values/address.ts'
 import type { DataPlane } from './data-plane.ts'
 import { listenerPorts, servicePorts } from '../config/ports.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { EffectiveDocument } from '../config/schema/document.ts'
 import { sharePort, type PortUse } from '../config/values/port-use.ts'
 import { readHeld } from '../../consensus/storage/held-files.ts'
 
@@ -36,7 +36,7 @@ export class ApiListener {
   readonly #firstAttempt = Promise.withResolvers<void>()
 
   /** Lets the API bind `own` first if the document opens the same port number. Other documents do not wait. */
-  async bindBefore(document: ConfigurationDocument, own: PortUse | undefined, id: string): Promise<void> {
+  async bindBefore(document: EffectiveDocument, own: PortUse | undefined, id: string): Promise<void> {
     if (this.close !== undefined || own === undefined) return
     const uses = [...listenerPorts(document), ...servicePorts(document, { id, host: own.address })]
     if (uses.some((use) => sharePort(use, own))) await this.#firstAttempt.promise

@@ -4,7 +4,7 @@
  */
 import { listenerSecretOpener } from '../traffic/certificates/listener-secrets.ts'
 import { openPassword } from '../traffic/certificates/passwords.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { ExpandedDocument } from '../config/schema/document.ts'
 import { ActiveMembers, type ActiveMembersOptions } from '../traffic/discovery/active-members.ts'
 import { DnsLookup } from '../traffic/discovery/dns-lookup.ts'
 import { DnsWatcher } from '../traffic/discovery/dns-watcher.ts'
@@ -130,7 +130,7 @@ export function createDataPlane(options: Options) {
       services.call('start')
     },
     /** Resolves the members' DNS names and runs the discovery sources. Undefined: stops doing so. */
-    discover: (document: ConfigurationDocument | undefined): void => {
+    discover: (document: ExpandedDocument | undefined): void => {
       dnsWatcher.watch(document)
       sourceWatcher.watch(document)
     },

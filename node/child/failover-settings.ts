@@ -2,7 +2,7 @@
 import ipaddr from 'ipaddr.js'
 import { isNetworkLocked } from '../../libc/network-lock.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { EffectiveDocument } from '../config/schema/document.ts'
 import { durationMs } from '../config/values/duration.ts'
 import { quicPortsOf } from '../services/quic-steering/ports.ts'
 import { drainTimeoutMs, pauseToleranceMs } from '../observe/takeover/draining.ts'
@@ -30,7 +30,7 @@ export class FailoverSettings {
   }
 
   /** Absent settings are sent as their defaults, so that the heart drops earlier values. */
-  send(document: ConfigurationDocument): void {
+  send(document: EffectiveDocument): void {
     const { failover } = document
     const { preferredNode = '', preempt = false, preemptDelay = '0ms' } = failover ?? {}
     this.#send(groupsOf(document))
@@ -63,30 +63,30 @@ export class FailoverSettings {
   }
 
   /** Sends the VIPs again when an interface has appeared or a subnet has moved to another one. */
-  retryInterfaces(document: ConfigurationDocument): void {
+  retryInterfaces(document: EffectiveDocument): void {
     if (!isNetworkLocked() && this.#homes.follow()) this.#sendVips(document)
   }
 
-  #sendVips(document: ConfigurationDocument): void {
+  #sendVips(document: EffectiveDocument): void {
     this.#send({ type: 'routed-vips', vips: this.#routedVips(document) })
     this.#send({ type: 'vips', vips: this.#vipSpecs(document) })
   }
 
-  #routers({ bgp }: ConfigurationDocument): Omit<ProbedVip, 'name'>[] {
+  #routers({ bgp }: EffectiveDocument): Omit<ProbedVip, 'name'>[] {
     return (bgp?.neighbors ?? [])
       .filter(({ nodes }) => nodes?.includes(this.#nodeId) ?? true)
       .map(({ address = '', interface: device = '' }) => ({ address, interface: device }))
   }
 
   /** With routers on several interfaces, a fault of one is no reason to withdraw from all, so nothing is probed. */
-  #routedVips(document: ConfigurationDocument): ProbedVip[] {
+  #routedVips(document: EffectiveDocument): ProbedVip[] {
     const [device = '', ...others] = new Set(this.#routers(document).map((router) => this.#homes.of(router)))
     if (device === '' || device === 'lo' || others.length > 0) return []
     const routed = document.vips.filter(({ mode }) => mode === 'active-active')
     return routed.map(({ name, address }) => ({ name, address, interface: device }))
   }
 
-  #vipSpecs(document: ConfigurationDocument): VipSpec[] {
+  #vipSpecs(document: EffectiveDocument): VipSpec[] {
     const timeout = document.failover?.conflictTimeout
     return document.vips
       .filter(({ mode }) => mode !== 'active-active')
@@ -107,7 +107,7 @@ export class FailoverSettings {
 }
 
 /** If no VIP names a group there are no groups, and the leader holds all VIPs. */
-function groupsOf({ vips, failover }: ConfigurationDocument): Extract<ToHeart, { type: 'groups' }> {
+function groupsOf({ vips, failover }: EffectiveDocument): Extract<ToHeart, { type: 'groups' }> {
   const { groups: settings = [], spread = false } = failover ?? {}
   const byGroup = Map.groupBy(
     vips.filter(({ mode }) => mode === 'active-passive'),

@@ -7,9 +7,8 @@ import type { Reason } from '../../messages/reason.ts'
 import { RouteLinks } from '../../vip/kernel/route-links.ts'
 import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
 import type { Fault } from '../base/ipc/measurements.ts'
-import type { ConfigurationDocument, Pool } from '../config/schema/document.ts'
+import type { EffectiveDocument, Pool } from '../config/schema/document.ts'
 import type { Fitness } from '../cluster/failover/active-active.ts'
-import { effectiveDocument } from '../config/expansion/effective.ts'
 import { same } from '../config/values/same.ts'
 import type { NodeTrouble } from '../observe/report.ts'
 import { Reach, type Verdict } from '../traffic/health/reach.ts'
@@ -36,7 +35,7 @@ import { ServiceUse } from './placement/use.ts'
 import { refreshedPerReport } from './probe-results.ts'
 import { startupGraceMs } from './reports.ts'
 import { retransmitsTotal } from './retransmits.ts'
-import { runningDocument } from '../state/passive.ts'
+import { runningRevision } from '../state/passive.ts'
 
 /** When another program has had a listener's port for this long, another node should serve. */
 const portTakenMs = 3000
@@ -76,7 +75,7 @@ export class Readiness {
   /** The faults that were last sent to the heart, serialized. */
   #faults = '[]'
   /** The services that those faults are numbered by, and the document that they come from. */
-  #services: (Services & { readonly document: ConfigurationDocument }) | undefined
+  #services: (Services & { readonly document: EffectiveDocument }) | undefined
   readonly #accepting = new AcceptingListeners()
   readonly #active = new ActiveListeners()
   /** The state of the services that was last sent to the heart, serialized. */
@@ -112,7 +111,7 @@ export class Readiness {
   }
 
   /** Compares this node's health checks with those of the other nodes, and tells the heart. Call it once a second. */
-  checkReports(document: ConfigurationDocument, own: NodeReport, others: readonly NodeReport[]): void {
+  checkReports(document: EffectiveDocument, own: NodeReport, others: readonly NodeReport[]): void {
     const elsewhere = others.map((report) => report.members)
     this.#pools = document.pools
     this.#verdicts = own.members
@@ -133,7 +132,7 @@ export class Readiness {
   /** Tells the heart what the data plane lacks, for the comparison with the other nodes. */
   reportFaults(): void {
     const { heart, replica, plane, reports } = this.#options
-    const document = effectiveDocument(runningDocument(replica.state))
+    const document = runningRevision(replica.state).effective
     const before = this.#services
     const services = (this.#services = before?.document === document ? before : { ...servicesOf(document), document })
     const isNewList = services !== before && !same(services.list, before?.list)
@@ -159,7 +158,7 @@ export class Readiness {
   }
 
   /** A pool that a link's failure explains is reported with that cause alone. */
-  #unreachablePoolFaults(document: ConfigurationDocument, services: Services): Fault[] {
+  #unreachablePoolFaults(document: EffectiveDocument, services: Services): Fault[] {
     const elsewhere = this.#options.reports.others().map(({ members }) => members)
     const unlinked = unlinkedPools(this.#pools, this.#links.down, this.#verdicts, elsewhere)
     const explained = new Set(unlinked.map(({ name }) => name))

@@ -3,6 +3,7 @@ import test from 'ava'
 import { until } from '../../testing/until.ts'
 import { validateDocument } from '../config/validate.ts'
 import { Reconciler } from './reconciler.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 const noRecords = { entries: new Map() }
 
@@ -22,7 +23,7 @@ test('a node that starts never listens on a bind-mode VIP that it does not hold'
   }
   await new Promise((onSettled) => {
     const plane = new Proxy(parts, { get: (_, name) => parts[name] ?? anything })
-    const replica = { state: { loadedRevision: 1, document, records: () => noRecords } }
+    const replica = { state: { loadedRevision: 1, active: revisionOf(document), document, records: () => noRecords } }
     new Reconciler({
       plane,
       replica,
@@ -40,7 +41,9 @@ test('an index is reported as served only after the proxy has its revision', asy
   const { document } = validateDocument({})
   const applying = Promise.withResolvers()
   const parts = { members: { update: () => document }, proxy: { apply: () => applying.promise } }
-  const replica = { state: { loadedRevision: 5, appliedIndex: 10, document, records: () => noRecords } }
+  const replica = {
+    state: { loadedRevision: 5, appliedIndex: 10, active: revisionOf(document), document, records: () => noRecords },
+  }
   const served = []
   const reconciler = new Reconciler({
     plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
@@ -52,7 +55,13 @@ test('an index is reported as served only after the proxy has its revision', asy
     onSettled() {},
   })
   reconciler.reconcile()
-  replica.state = { loadedRevision: 34, appliedIndex: 40, document, records: () => noRecords }
+  replica.state = {
+    loadedRevision: 34,
+    appliedIndex: 40,
+    active: revisionOf(document),
+    document,
+    records: () => noRecords,
+  }
   reconciler.reconcile()
   replica.state.appliedIndex = 41
   reconciler.reportServed()
@@ -71,7 +80,16 @@ test('a node that cannot load the active revision serves the last one that it ca
   const settled = Promise.withResolvers()
   const reconciler = new Reconciler({
     plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
-    replica: { state: { revision: 8, loadedRevision: 7, loadFailure, document, records: () => noRecords } },
+    replica: {
+      state: {
+        revision: 8,
+        loadedRevision: 7,
+        loadFailure,
+        active: revisionOf(document),
+        document,
+        records: () => noRecords,
+      },
+    },
     heart: anything,
     settings: anything,
     readiness: anything,

@@ -4,10 +4,9 @@ import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import { poolsToCheck } from '../traffic/health/probe/udp-pools.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { EffectiveDocument } from '../config/schema/document.ts'
 import type { Expansion } from '../traffic/discovery/expand.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
-import { effectiveDocument } from '../config/expansion/effective.ts'
 import type { ApplyReport } from '../traffic/proxy/control/proxy.ts'
 import { isLoopback } from '../config/values/address.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
@@ -16,7 +15,7 @@ import type { Parts } from './parts.ts'
 import type { Readiness } from './readiness.ts'
 import type { PersistenceNames } from '../config/change/persistence-names.ts'
 import { persistenceNamesOf } from '../state/persistence-names.ts'
-import { runningDocument } from '../state/passive.ts'
+import { runningRevision } from '../state/passive.ts'
 
 interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
   readonly plane: Omit<ClusterPlane, 'sessions' | 'dns' | 'memberQuestion' | 'keyPair'>
@@ -24,7 +23,7 @@ interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
   readonly readiness: Pick<Readiness, 'announce' | 'confirm' | 'fitness'>
   isStopping(): boolean
   /** Resolves when the ports of the document may be opened. */
-  beforeListening?(document: ConfigurationDocument): Promise<void>
+  beforeListening?(document: EffectiveDocument): Promise<void>
   /** A queued step has ended, successfully or not. */
   onSettled(): void
 }
@@ -41,9 +40,9 @@ export class Reconciler {
   #isMemberRefreshQueued = false
   /** The last revision whose application has ended, successfully or not. */
   #settledRevision = -1
-  #served: ConfigurationDocument | undefined
+  #served: EffectiveDocument | undefined
   /** The running document that was queued last. */
-  #queued: ConfigurationDocument | undefined
+  #queued: EffectiveDocument | undefined
   /** What was queued with it. */
   #names: PersistenceNames | undefined
   #loggedFailures = new Set<string>()
@@ -62,20 +61,20 @@ export class Reconciler {
   /** The document with its discovered members. */
   get expansion(): Expansion {
     const { state } = this.#options.replica
-    return this.#options.plane.members.view(runningDocument(state), state.discovery)
+    return this.#options.plane.members.view(runningRevision(state).effective, state.discovery)
   }
 
   /** Queues the current revision. */
   reconcile(): void {
     const { replica, settings, log } = this.#options
     const { loadedRevision: revision } = replica.state
-    const document = (this.#queued = runningDocument(replica.state))
+    const document = (this.#queued = runningRevision(replica.state).effective)
     const names = (this.#names = persistenceNamesOf(replica.state))
     if (replica.state.loadFailure !== undefined) log('error', replica.state.loadFailure.text)
     this.watchNames()
     settings.sendDynamicQuorum(replica.state)
     this.#enqueue(
-      () => this.#apply(revision, effectiveDocument(document), names),
+      () => this.#apply(revision, document, names),
       (error) => {
         // A committed revision stays committed: the previous one keeps serving, and the node reports the failure.
         this.#failure = nodeMessages.revisionNotApplied({ revision, reason: causeOf(error) })
@@ -92,7 +91,7 @@ export class Reconciler {
     const hasLists = state.document.listSources !== undefined && this.#queued !== undefined
     // A restore can bring names without a revision.
     const hasNewNames = this.#names !== undefined && this.#names !== persistenceNamesOf(state)
-    if ((hasLists && this.#queued !== runningDocument(state)) || hasNewNames) this.reconcile()
+    if ((hasLists && this.#queued !== runningRevision(state).effective) || hasNewNames) this.reconcile()
     else this.reportServed()
   }
 
@@ -121,7 +120,9 @@ export class Reconciler {
   /** The leader resolves the members' DNS names and runs the discovery sources for all nodes. */
   watchNames(): void {
     const { heart, replica, plane, isStopping } = this.#options
-    plane.discover(heart.isLeader && replica.isCurrent && !isStopping() ? runningDocument(replica.state) : undefined)
+    plane.discover(
+      heart.isLeader && replica.isCurrent && !isStopping() ? runningRevision(replica.state).effective : undefined,
+    )
   }
 
   /** Listens on exactly these bind-mode VIPs, and replies to the heart's request `id`. */
@@ -129,8 +130,8 @@ export class Reconciler {
     const { heart, replica, plane } = this.#options
     this.#boundVips = addresses
     try {
-      const report = await plane.proxy.setHeld(this.#heldAddresses(runningDocument(replica.state)))
-      await plane.services.wait('setHeld', this.#heldAddresses(runningDocument(replica.state)))
+      const report = await plane.proxy.setHeld(this.#heldAddresses(runningRevision(replica.state).effective))
+      await plane.services.wait('setHeld', this.#heldAddresses(runningRevision(replica.state).effective))
       this.#logFailures(report.failures, report.revision)
       // One unavailable port degrades this node; it does not take the VIP from the other listeners.
       heart.send({ type: 'listening', id, error: '' })
@@ -148,7 +149,7 @@ export class Reconciler {
       .then(onSettled)
   }
 
-  async #apply(revision: number, document: ConfigurationDocument, names: PersistenceNames): Promise<void> {
+  async #apply(revision: number, document: EffectiveDocument, names: PersistenceNames): Promise<void> {
     const { heart, replica, plane, settings, readiness } = this.#options
     await this.#options.beforeListening?.(document)
     if (revision !== replica.state.loadedRevision) return // A newer one is queued behind.
@@ -183,23 +184,19 @@ export class Reconciler {
     const { replica, plane, isStopping } = this.#options
     this.#isMemberRefreshQueued = false
     const { loadedRevision: revision, discovery } = replica.state
-    const document = runningDocument(replica.state)
+    const document = runningRevision(replica.state).effective
     // A newer revision is queued behind, and expands the names itself.
     if (revision !== this.appliedRevision || isStopping()) return
     // So is a refreshed list.
-    if (document.listSources && this.#served?.accessLists !== effectiveDocument(document).accessLists) return
+    if (document.listSources && this.#served?.accessLists !== document.accessLists) return
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
     plane.carriedHealth.follow(expanded)
-    await this.#applyHealthChecks(revision, effectiveDocument(document), expanded)
+    await this.#applyHealthChecks(revision, document, expanded)
   }
 
   /** Configures the health checks, and then what follows their results. */
-  async #applyHealthChecks(
-    revision: number,
-    document: ConfigurationDocument,
-    expanded: ConfigurationDocument,
-  ): Promise<void> {
+  async #applyHealthChecks(revision: number, document: EffectiveDocument, expanded: EffectiveDocument): Promise<void> {
     const { plane } = this.#options
     plane.vipChecks.configure(expanded)
     plane.health.configure(poolsToCheck(expanded), plane.vipChecks.pools)
@@ -218,7 +215,7 @@ export class Reconciler {
   }
 
   /** Kernel-mode VIPs are always listened on (the fence guards them); bind-mode ones only while held. */
-  #heldAddresses(document: ConfigurationDocument): string[] {
+  #heldAddresses(document: EffectiveDocument): string[] {
     const kernel = document.vips.filter((vip) => !isLoopback(vip.address)).map((vip) => vip.address)
     return [...kernel, ...this.#boundVips]
   }

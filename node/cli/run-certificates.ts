@@ -11,7 +11,7 @@ import {
 } from './commands/config/certificate-directory.ts'
 import { inSlices } from '../base/slices/slices.ts'
 import { clientUsageFault } from '../traffic/certificates/client-usage.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument } from '../config/schema/document.ts'
 
 /** Interval between checks for expired OCSP responses. */
 const ocspCheckEveryMs = 60_000
@@ -25,7 +25,7 @@ interface Sources {
 
 export interface ServedCertificates {
   /** Logs the client certificates of pools that members would reject. Call it before a document is applied. */
-  checkUsage(document: ConfigurationDocument): void
+  checkUsage(document: ExpandedDocument): void
   active(): TlsMaterial | undefined
   /** Reads the directory again. If that fails, the previous certificates stay active. */
   reload(): Promise<void>
@@ -53,7 +53,7 @@ export async function serveCertificates(
       if (fault !== undefined) log('warn', fault.text)
     }
   }
-  const checkUsage = (document: ConfigurationDocument): void => {
+  const checkUsage = (document: ExpandedDocument): void => {
     pools = document.pools
     logUsageFaults()
   }

@@ -11,7 +11,7 @@ import { problemLines } from './core/config-files.ts'
 import { type FileProblem, readSources } from './core/config-reading.ts'
 import { type Source, sourcesOf } from './core/config-sources.ts'
 import { Failure } from './core/terminal.ts'
-import { expansionSteps } from '../config/expansion/expand.ts'
+import { Revision } from '../config/revision/revision.ts'
 
 /** The result of `run-config-worker.ts`. A document crosses threads as JSON text, which is faster than cloning it. */
 export type ThreadReading = { readonly text: string } | { readonly problems: readonly FileProblem[] }
@@ -20,12 +20,12 @@ export type ThreadReading = { readonly text: string } | { readonly problems: rea
 const maxInlineBytes = 32 * 1024
 const worker = new URL('./run-config-worker.ts', import.meta.url)
 
-/** The result is in the stored form, and shares its unchanged parts with `active`. */
+/** The result shares its unchanged parts with `active`. */
 export async function readConfiguration(
   paths: readonly string[],
   files?: readonly FileDescription[],
-  active?: ConfigurationDocument,
-): Promise<{ readonly document: ConfigurationDocument } | { readonly error: string }> {
+  active?: Revision,
+): Promise<{ readonly revision: Revision } | { readonly error: string }> {
   let sources: Source[]
   try {
     sources = sourcesOf(paths, process.cwd())
@@ -43,9 +43,11 @@ export async function readConfiguration(
     ? { text: JSON.stringify(inline.document) }
     : await readApart<ThreadReading>(worker, sources, (message) => ({ problems: [{ field: '', message }] }))
   if ('problems' in read) return errorOf(read.problems)
-  const value: unknown = active === undefined ? JSON.parse(read.text) : await inSlices(parseSharing(read.text, active))
+  const value: unknown =
+    active === undefined ? JSON.parse(read.text) : await inSlices(parseSharing(read.text, active.stored))
   const document = frozen(value as ConfigurationDocument)
-  await inSlices(expansionSteps(document, active))
-  const problems = [...standaloneErrors(document), ...(files === undefined ? [] : unknownFiles(document, files))]
-  return problems.length === 0 ? { document } : errorOf(inline?.locate(problems) ?? problems)
+  const revision = active?.next(document) ?? new Revision(document)
+  await inSlices(revision.expand())
+  const problems = [...standaloneErrors(revision), ...(files === undefined ? [] : unknownFiles(revision, files))]
+  return problems.length === 0 ? { revision } : errorOf(inline?.locate(problems) ?? problems)
 }

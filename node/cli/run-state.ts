@@ -10,7 +10,7 @@ import { join, resolve } from 'node:path'
 import { ifPresent, replaceFile, syncDirectory } from '../../consensus/storage/durable-file.ts'
 import { followRenames, noNames, type PersistenceNames } from '../config/change/persistence-names.ts'
 import { entriesOf } from '../config/change/renames.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { ExpandedDocument } from '../config/schema/document.ts'
 import { hasAffinity } from '../config/schema/sticky.ts'
 import type { Log } from '../observe/node-log/log.ts'
 import type { KeptRecords, KeptTable } from '../services/context.ts'
@@ -23,7 +23,7 @@ const namesFile = 'names.json'
 interface StoredNames {
   readonly names: readonly (readonly [string, string])[]
   /** The `outlineOf` the document that the names belong to. */
-  readonly outline: ConfigurationDocument
+  readonly outline: ExpandedDocument
 }
 
 /** A systemd unit without `StateDirectory` may have a user without a home, who can write only beside the logs. */
@@ -34,7 +34,7 @@ function stateRoot({ STATE_DIRECTORY, LOGS_DIRECTORY, XDG_STATE_HOME }: NodeJS.P
 }
 
 /** Only what `followRenames` compares, because the rest of a document has secrets. So may a discovery source. */
-function outlineOf({ pools, listeners }: ConfigurationDocument): ConfigurationDocument {
+function outlineOf({ pools, listeners }: ExpandedDocument): ExpandedDocument {
   return {
     pools: pools
       .filter(hasAffinity)
@@ -54,7 +54,7 @@ function outlineOf({ pools, listeners }: ConfigurationDocument): ConfigurationDo
       pool,
       routes: routes.map((route) => ({ name: route.name, hosts: route.hosts, pool: route.pool, pools: route.pools })),
     })),
-  } as unknown as ConfigurationDocument
+  } as unknown as ExpandedDocument
 }
 
 /** No method fails: without its directory, the proxy serves with a warning, and forgets at its exit. */
@@ -102,7 +102,7 @@ export class RunState {
   }
 
   /** The names for the first document, which may have been edited while no process ran. */
-  async names(document: ConfigurationDocument): Promise<PersistenceNames> {
+  async names(document: ExpandedDocument): Promise<PersistenceNames> {
     if (!document.pools.some(hasAffinity)) return noNames
     try {
       this.#stored = (await ifPresent(readFile(join(await this.#directory(), namesFile), 'utf8'))) ?? ''
@@ -116,7 +116,7 @@ export class RunState {
   }
 
   /** Writes in the background, so that a stalled disk delays no reload. */
-  keepNames(document: ConfigurationDocument, names: PersistenceNames): void {
+  keepNames(document: ExpandedDocument, names: PersistenceNames): void {
     if (this.#stored === '' && !document.pools.some(hasAffinity)) return
     const text = JSON.stringify({ names: [...names], outline: outlineOf(document) } satisfies StoredNames)
     this.#writing = this.#writing

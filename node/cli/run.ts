@@ -9,7 +9,7 @@ import type { HostPort } from '../../consensus/transport/address.ts'
 import { createDataPlane, type DataPlane } from '../child/data-plane.ts'
 import { configureHeap } from '../child/heap.ts'
 import { warningsOf } from '../config/submission/submission.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../config/schema/document.ts'
 import { poolsToCheck } from '../traffic/health/probe/udp-pools.ts'
 import { StandaloneDiscovery } from '../traffic/discovery/standalone.ts'
 import { FileService } from '../services/file-service.ts'
@@ -33,7 +33,7 @@ import type { ListenerCounters } from '../observe/counters.ts'
 import type { ListenerFailure } from '../traffic/proxy/worker/worker-listeners.ts'
 import { addressesOf } from '../config/values/listener-address.ts'
 import { joinHostPort } from '../config/values/address.ts'
-import { expandSites } from '../config/expansion/expand.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 export interface RunOptions {
   /** Files and directories. The first one identifies the state directory and the disk cache. */
@@ -66,7 +66,7 @@ interface Applied {
 const maxLoggedMembers = 1000
 
 /** The document and the files that it names are loaded together or not at all. */
-async function readWithFiles(options: RunOptions, active?: ConfigurationDocument) {
+async function readWithFiles(options: RunOptions, active?: Revision) {
   const directory = await readFileDirectory(options.files)
   if ('error' in directory) return directory
   const read = await readConfiguration(options.paths, directory.files, active)
@@ -105,7 +105,7 @@ function failuresOf({ name: listener, error, failedAddresses }: ListenerCounters
 
 /** Logs the state of each listener. `served` lists those that need no cluster. */
 function reportListeners(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   served: ConfigurationDocument['listeners'],
   failures: readonly ListenerFailure[],
   log: Log,
@@ -171,7 +171,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   const parsedPairs: ParsedPairs = new Map()
   const certificates = await firstCertificates(options.certificates, parsedPairs)
   const kept = new RunState(options.paths[0]!, log)
-  let names = await kept.names(expandSites(first.document))
+  let names = await kept.names(first.revision.expanded)
   const secret = options.secretFile === undefined ? await kept.secret() : readSecret(options.secretFile)
   const nodeId = ownName()
   /** Members added in the current second. */
@@ -218,7 +218,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     services.call('everySecond')
   }, 1000).unref()
   let revision = 0
-  const applyHealthChecks = async (document: ConfigurationDocument): Promise<void> => {
+  const applyHealthChecks = async (document: EffectiveDocument): Promise<void> => {
     health.configure(poolsToCheck(document))
     await health.configured()
     const healthOf = health.healthOf.bind(health)
@@ -234,18 +234,18 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   })
   await plane.start()
   const tls = await serveCertificates(plane, options, certificates, parsedPairs, log)
-  let active = first.document
-  const apply = (stored: ConfigurationDocument): Promise<Applied> => {
-    const document = expandSites(stored)
-    const warnings = [...warningsOf(stored), ...services.get(MemoryService).warningsOf(stored)]
+  let active = first.revision
+  const apply = (next: Revision): Promise<Applied> => {
+    const document = next.expanded
+    const warnings = [...warningsOf(next), ...services.get(MemoryService).warningsOf(next)]
     for (const { field, message } of warnings) log('warn', `${source}: ${field}: ${message}`)
     tls.checkUsage(document)
-    names = followRenames(active, document, names)
+    names = followRenames(active.expanded, document, names)
     kept.keepNames(document, names)
-    active = stored
-    return discovery.configure(document, applyExpanded)
+    active = next
+    return discovery.configure(next.effective, applyExpanded)
   }
-  const applyExpanded = async (document: ConfigurationDocument): Promise<Applied> => {
+  const applyExpanded = async (document: EffectiveDocument): Promise<Applied> => {
     const proxied = forProxy(document)
     const report = await proxy.apply(++revision, proxied, names)
     await services.wait('listen', document)
@@ -255,12 +255,12 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     return reportListeners(document, served, failures, log)
   }
   // Listeners accept clients before this has finished, so signals must drain from now on.
-  const starting = apply(first.document)
+  const starting = apply(first.revision)
   let stopping = false
   const stop = async (): Promise<void> => {
     if (stopping) process.exit(1)
     stopping = true
-    const drainMs = drainTimeoutMs(active.failover)
+    const drainMs = drainTimeoutMs(active.stored.failover)
     log('info', `draining, at most ${drainMs / 1000} s; a second signal ends it at once`)
     await starting
     discovery.stop()
@@ -292,7 +292,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
         }
         // Files that are gone stay until the previous rules, which may need them, are replaced.
         fileService.use([...reloaded.files, ...files])
-        const { failed } = await apply(reloaded.document)
+        const { failed } = await apply(reloaded.revision)
         fileService.use((files = reloaded.files))
         if (failed === 0) log('info', `configuration reloaded from ${source}`, { revision })
         else log('warn', `configuration partly reloaded from ${source}: listeners failed`, { revision, failed })

@@ -5,7 +5,7 @@
 import ipaddr from 'ipaddr.js'
 import { addressMessages } from '../../messages/en/address.ts'
 import { coded, type Message } from '../../messages/message.ts'
-import type { ConfigurationDocument, Listener, Problem } from './schema/document.ts'
+import type { ExpandedDocument, Listener, Problem, Sections } from './schema/document.ts'
 import { typedNetworks } from './typed-networks.ts'
 import { Refusal } from './typed-values.ts'
 import { readAddressRange } from './values/address-range.ts'
@@ -25,7 +25,7 @@ const directivePattern = /^(allow|deny)\s+(.*)$/is
 
 /** What the document does with the clients of an access list. Undefined: nothing, or both. */
 export function actionOfList(
-  { listeners, sites = [] }: Pick<ConfigurationDocument, 'listeners' | 'sites'>,
+  { listeners, sites = [] }: Sections<ExpandedDocument, 'listeners' | 'sites'>,
   name: string,
 ): Action | undefined {
   const owners: Pick<Listener, 'access'>[] = [

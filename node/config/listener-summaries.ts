@@ -1,6 +1,6 @@
 /** What a command needs to choose among listeners, whose routes and certificates can have megabytes. Pure. */
 import { routeHostCovers } from './values/host-patterns.ts'
-import type { ConfigurationDocument, Listener } from './schema/document.ts'
+import type { ExpandedDocument, Listener } from './schema/document.ts'
 import { isEnabled } from './values/guards.ts'
 import { addressesOf, vipNamesOf } from './values/listener-address.ts'
 
@@ -16,7 +16,7 @@ export interface ListenerSummary extends Pick<Listener, 'name' | 'port'> {
 }
 
 /** @param document an expanded document */
-export function listenerSummaries(document: ConfigurationDocument, host: string = ''): ListenerSummary[] {
+export function listenerSummaries(document: ExpandedDocument, host: string = ''): ListenerSummary[] {
   return document.listeners.map((listener) => ({
     name: listener.name,
     protocol: listener.protocol,

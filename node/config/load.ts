@@ -8,7 +8,7 @@ import type { ConfigurationDocument } from './schema/document.ts'
 import { completeSteps, type ValidationResult } from './validate.ts'
 import { frozen } from './values/frozen.ts'
 import { migrate } from './format/migrate.ts'
-import { expansionSteps } from './expansion/expand.ts'
+import type { Revision } from './revision/revision.ts'
 
 /** Gives a frozen document in today's form, which shares its parts with `known`. Never throws. */
 export function* readStored(text: string, known?: ConfigurationDocument): Steps<ValidationResult> {
@@ -27,10 +27,10 @@ export function* readStored(text: string, known?: ConfigurationDocument): Steps<
 }
 
 /** The same for a document that is to be served. It also prepares what would otherwise be computed in one turn. */
-export function* loadSteps(text: string, known?: ConfigurationDocument): Steps<ValidationResult> {
-  const result = yield* readStored(text, known)
+export function* loadSteps(text: string, known: Revision): Steps<ValidationResult> {
+  const result = yield* readStored(text, known.stored)
   if (!result.ok) return result
-  yield* expansionSteps(result.document, known)
-  if (known !== undefined) for (const map of result.document.maps ?? []) yield* cacheMapText(map)
+  yield* known.next(result.document).expand()
+  for (const map of result.document.maps ?? []) yield* cacheMapText(map)
   return result
 }

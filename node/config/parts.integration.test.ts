@@ -8,6 +8,7 @@ import { validateInput } from './typed.ts'
 import { checkDocument, checkSteps } from './validate.ts'
 import { frozen } from './values/frozen.ts'
 import { parseYaml, toYaml } from './yaml/yaml.ts'
+import { revisionOf } from './testing/revisions.ts'
 
 const site = (length, members = 1) => ({
   pools: Array.from({ length }, (_, n) => ({
@@ -28,7 +29,7 @@ const known = frozen(checkDocument(site(3)).document)
 test('unchanged pools and routes are shared, whether typed without defaults or parsed from an edit', (t) => {
   const typed = site(4)
   typed.pools[1].retries = '4'
-  const { document } = validateInput(typed, { known })
+  const { document } = validateInput(typed, { known: revisionOf(known) })
   for (const { pools, listeners } of [document, atOnce(parseSharing(canonicalText(document), known))]) {
     t.deepEqual(
       pools.map((pool) => known.pools.includes(pool)),
@@ -43,7 +44,7 @@ test('unchanged pools and routes are shared, whether typed without defaults or p
 })
 
 test('an unchanged route is refused when its pool is removed', (t) => {
-  const { problems } = checkDocument({ ...known, pools: known.pools.slice(1) }, known)
+  const { problems } = checkDocument({ ...known, pools: known.pools.slice(1) }, revisionOf(known))
   t.deepEqual(
     problems.map(({ field }) => field),
     ['/listeners/0/routes/0/pool'],
@@ -52,7 +53,7 @@ test('an unchanged route is refused when its pool is removed', (t) => {
 
 test('a known part in the wrong list, and a number in a list of parts, are not taken for shared parts', (t) => {
   const routes = [{ name: 'split', pools: [known.pools[0]] }]
-  t.false(checkDocument({ ...known, listeners: [{ ...known.listeners[0], routes }] }, known).ok)
+  t.false(checkDocument({ ...known, listeners: [{ ...known.listeners[0], routes }] }, revisionOf(known)).ok)
   for (const value of [{ pools: [known.pools[0], 0] }, { vips: [known.pools[0]] }, [known.pools[0]]])
     t.deepEqual(atOnce(parseSharing(JSON.stringify(value), known)), value)
 })
@@ -66,7 +67,7 @@ test('validation has the same result with and without a known document', async (
       (one, other, keys) => {
         const before = frozen(structuredClone(one))
         const text = JSON.stringify({ ...before, ...Object.fromEntries(keys.map((key) => [key, other[key]])) })
-        const result = checkDocument(atOnce(parseSharing(text, before)), before)
+        const result = checkDocument(atOnce(parseSharing(text, before)), revisionOf(before))
         t.deepEqual(result, checkDocument(JSON.parse(text)))
         if (result.ok) t.is(result.text, JSON.stringify(result.document))
       },

@@ -7,14 +7,14 @@ import { validatePart } from './change/merge.ts'
 import { carriedOver } from './change/rebase.ts'
 import { shopDocument, shopInput, shopRoute, webListener } from './fixture/sites.ts'
 import { certificateNamesOf } from './schema/certificate-names.ts'
-import { effectiveDocument } from './expansion/effective.ts'
 import { submissionErrors, warningsOf } from './submission/submission.ts'
 import { validateInput } from './typed.ts'
 import { parseYaml, toYaml } from './yaml/yaml.ts'
+import { effectiveOf, revisionOf } from './testing/revisions.ts'
 
 const fieldsOf = (problems) => problems.map(({ field }) => field)
 function refused(value, known?): string[] {
-  const result = validateInput(value, { known })
+  const result = validateInput(value, { known: known && revisionOf(known) })
   return result.ok ? [] : fieldsOf(result.problems)
 }
 const office = { access: { allowLists: ['office'] } }
@@ -129,7 +129,7 @@ test('a weaker setting is valid below an exception, and an exception may wait fo
     { path: '/a/b', maxRequestBodyBytes: 20 },
     { path: '/a', except: ['maxRequestBodyBytes', 'maintenance'] },
   ]
-  t.deepEqual(warningsOf(shopDocument({ maxRequestBodyBytes: 10, paths })), [])
+  t.deepEqual(warningsOf(revisionOf(shopDocument({ maxRequestBodyBytes: 10, paths }))), [])
 })
 
 test('typed hosts, paths and guard names are normalized, and survive an export', (t) => {
@@ -147,16 +147,19 @@ test('typed hosts, paths and guard names are normalized, and survive an export',
 test('a newly ambiguous site is refused until it names its listeners; a stored one blocks nothing', (t) => {
   const listeners = ['shop', 'blog'].map((pool, at) => ({ name: pool, address: '192.0.2.9', port: 80 + at, pool }))
   const document = shopDocument(office, { listeners })
-  t.deepEqual(fieldsOf(submissionErrors(document, shopDocument(office))), ['/sites/0/hosts'])
-  t.deepEqual(submissionErrors(shopDocument({ ...office, compression: {} }, { listeners }), document), [])
-  t.deepEqual(submissionErrors(shopDocument({ ...office, listeners: ['shop'] }, { listeners })), [])
+  t.deepEqual(fieldsOf(submissionErrors(revisionOf(document), revisionOf(shopDocument(office)))), ['/sites/0/hosts'])
+  t.deepEqual(
+    submissionErrors(revisionOf(shopDocument({ ...office, compression: {} }, { listeners })), revisionOf(document)),
+    [],
+  )
+  t.deepEqual(submissionErrors(revisionOf(shopDocument({ ...office, listeners: ['shop'] }, { listeners }))), [])
 })
 
 test('passthrough of a guarded host is refused', (t) => {
   for (const host of ['shop.test', '*.test']) {
     const sections = web({ ...https, routes: [{ ...shopRoute, hosts: [host], passthrough: true }] })
-    t.deepEqual(fieldsOf(submissionErrors(shopDocument(office, sections))), ['/listeners/0/routes/0'])
-    t.deepEqual(submissionErrors(shopDocument({ maintenance: {} }, sections)), [])
+    t.deepEqual(fieldsOf(submissionErrors(revisionOf(shopDocument(office, sections)))), ['/listeners/0/routes/0'])
+    t.deepEqual(submissionErrors(revisionOf(shopDocument({ maintenance: {} }, sections))), [])
   }
 })
 
@@ -174,7 +177,7 @@ for (const [title, field, site, sections] of [
 ])
   test(`${title} is accepted with a warning`, (t) => {
     const document = shopDocument(site, sections)
-    t.deepEqual([submissionErrors(document), fieldsOf(warningsOf(document))], [[], [field]])
+    t.deepEqual([submissionErrors(revisionOf(document)), fieldsOf(warningsOf(revisionOf(document)))], [[], [field]])
   })
 
 test('a diff names the site and the path', (t) => {
@@ -195,12 +198,12 @@ test("a site stays beside a controller's objects, and cannot refer to them", (t)
   const managedBy = 'kubernetes/main/service/a/b'
   const managed = (document) => ({ ...document, accessLists: [{ ...document.accessLists[0], managedBy }] })
   const current = managed(shopDocument({}))
-  t.deepEqual(fieldsOf(managedProblems(managed(shopDocument(onPath(office))), current)), ['/sites/0'])
-  t.like(keepManaged(current, current), { document: { sites: current.sites } })
+  t.deepEqual(fieldsOf(managedProblems(revisionOf(managed(shopDocument(onPath(office)))), current)), ['/sites/0'])
+  t.like(keepManaged(current, revisionOf(current)), { document: { sites: current.sites } })
 })
 
 test("a path's CA is in use, and descriptions do not reach traffic", (t) => {
   const document = shopDocument({ description: 'a', ...onPath({ description: 'b', ...withCa('ca') }) })
   t.like(certificateNamesOf(document), [{ name: 'ca' }])
-  t.deepEqual(effectiveDocument(document), shopDocument(onPath(withCa('ca'))))
+  t.deepEqual(effectiveOf(document), shopDocument(onPath(withCa('ca'))))
 })

@@ -15,6 +15,7 @@ import { checkDocument } from './validate.ts'
 import { frozen } from './values/frozen.ts'
 import { entriesWhere } from './values/per-part.ts'
 import { sha256Hex, sha256Steps } from './values/sha256.ts'
+import { revisionOf } from './testing/revisions.ts'
 
 const members = (address, port = 80) => ({ members: [{ name: 'one', address, port }] })
 const header = (name, value) => ({ headers: { setRequest: [{ name, value, variables: true }] } })
@@ -82,7 +83,7 @@ const findingsOf = (document) => [
   [...templatesOf(document)],
   certificateNamesOf(document),
   usesOf(document, 'cache').map(({ field }) => field),
-  warningsOf(document),
+  warningsOf(revisionOf(document)),
 ]
 
 test('along random edits, passes over shared parts give the same results as full passes', async (t) => {
@@ -94,7 +95,7 @@ test('along random edits, passes over shared parts give the same results as full
     for (const step of all) {
       const text = edited(known, step)
       const [skipping, full] = [
-        checkDocument(atOnce(parseSharing(text, known)), known),
+        checkDocument(atOnce(parseSharing(text, known)), revisionOf(known)),
         checkDocument(JSON.parse(text)),
       ]
       t.is(JSON.stringify(skipping), JSON.stringify(full), JSON.stringify(step))
@@ -129,7 +130,7 @@ test('an unchanged pool is refused when its connection is removed', (t) => {
   const discovery = (name) => ({ consul: [{ name, url: 'http://127.0.0.1:1' }] })
   const pools = [{ name: 'web', discover: [{ name: 'app', type: 'consul', connection: 'dc1', service: 'web' }] }]
   const known = frozen(checkDocument({ discovery: discovery('dc1'), pools }).document)
-  t.like(checkDocument({ ...known, discovery: discovery('dc2') }, known).problems, [
+  t.like(checkDocument({ ...known, discovery: discovery('dc2') }, revisionOf(known)).problems, [
     { field: '/pools/0/discover/0/connection' },
   ])
 })
@@ -137,7 +138,9 @@ test('an unchanged pool is refused when its connection is removed', (t) => {
 test('a certificate name in a long list of pools is found at its position', (t) => {
   const known = site(20)
   const pools = known.pools.with(18, { ...known.pools[18], tls: { authority: 'ca' } })
-  t.like(certificateNamesOf(checkDocument({ ...known, pools }, known).document), [{ field: '/pools/18/tls/authority' }])
+  t.like(certificateNamesOf(checkDocument({ ...known, pools }, revisionOf(known)).document), [
+    { field: '/pools/18/tls/authority' },
+  ])
 })
 
 test('the kept text of a large document is not used for another, and limits apply to new text only', (t) => {

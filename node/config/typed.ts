@@ -36,12 +36,13 @@ import { siteRuleMessages } from '../../messages/en/site-rules.ts'
 import { explicitDefaults } from './operational/slots.ts'
 import { withPlaceLists } from './typed-places.ts'
 import { typedListen, withTypedServers } from './typed-sites.ts'
+import type { Revision } from './revision/revision.ts'
 
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
   readonly spelling?: (field: string) => string | undefined
-  /** A frozen, valid document whose parts the result shares (`checkDocument`). */
-  readonly known?: ConfigurationDocument | undefined
+  /** A revision whose parts the result shares (`checkDocument`). */
+  readonly known?: Revision | undefined
   /** Checks only the schema, because the value holds objects that refer to others outside it. */
   readonly isFragment?: boolean
 }
@@ -60,12 +61,12 @@ export function* inputSteps(
   const document = isFields(value)
     ? migrateInput(Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key))))
     : value
-  const withParts = yield* mapParts(document, known, (part, place) => normalizer.part(part, place))
+  const withParts = yield* mapParts(document, known?.stored, (part, place) => normalizer.part(part, place))
   const normalized = normalizer.value(withParts, ConfigurationDocument as unknown as SchemaNode, '', '')
   const result = yield* (isFragment === true ? schemaSteps : checkSteps)(normalized, known)
   const refused = normalizer.refused.problems
   if (result.ok && refused.length === 0) {
-    const hasNoStates = known !== undefined && known.operationalState === undefined
+    const hasNoStates = known !== undefined && known.stored.operationalState === undefined
     const explicit = hasNoStates ? [] : explicitDefaults(normalized as object)
     return { ok: true, document: result.document, ...(explicit.length > 0 && { explicit }) }
   }
@@ -76,9 +77,9 @@ export function* inputSteps(
   return { ok: false, problems: [...refused, ...others].slice(0, ProblemList.limit) }
 }
 
-function* schemaSteps(value: unknown, known: ConfigurationDocument | undefined): Steps<ValidationResult> {
+function* schemaSteps(value: unknown, known: Revision | undefined): Steps<ValidationResult> {
   const out = new ProblemList()
-  const document = yield* completeSteps(value, known, out)
+  const document = yield* completeSteps(value, known?.stored, out)
   return out.problems.length > 0 ? { ok: false, problems: out.problems } : { ok: true, document }
 }
 

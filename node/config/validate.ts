@@ -7,18 +7,19 @@ import { mapParts } from './parts.ts'
 import type { Fields } from './values/fields.ts'
 import { frozen } from './values/frozen.ts'
 import { compile, ProblemList, type Reader, type SchemaNode } from './schema/complete.ts'
-import { ConfigurationDocument, type Problem } from './schema/document.ts'
+import { ConfigurationDocument, type ExpandedDocument, type Problem } from './schema/document.ts'
 import { cacheMapText, canonicalText, partText } from './schema/canonical.ts'
 import { incremental } from './values/per-part.ts'
 import { same } from './values/same.ts'
 import { checkSemantics } from './rules/semantics.ts'
 import { featureRules } from './feature-rules.ts'
 import { recordChangedRoutes, recordUnchangedParts } from './rules/changed-routes.ts'
-import { expansionSteps, type Expansion } from './expansion/expand.ts'
+import type { Expansion } from './expansion/expand.ts'
 import { distinctProblems, inStored } from './expansion/origins.ts'
 import { checkClear } from './rules/clear.ts'
 import { checkSiteRouting } from './rules/site-routing.ts'
 import { shortSite } from './typed-sites.ts'
+import { Revision } from './revision/revision.ts'
 
 const reader = compile(ConfigurationDocument as unknown as SchemaNode)
 const partReaders = new Map<SchemaNode, Reader>()
@@ -26,7 +27,7 @@ const partReaders = new Map<SchemaNode, Reader>()
 const validated = new WeakSet<ConfigurationDocument>()
 
 interface Draft {
-  readonly known: WeakRef<ConfigurationDocument>
+  readonly known: WeakRef<Revision>
   readonly text: string
 }
 
@@ -61,17 +62,17 @@ export function validateDocument(value: unknown): ValidationResult {
 }
 
 /**
- * The same for a successor of `known`, a frozen document that came from here. Parts that equal those of `known` are
- * the same objects in the result, which is frozen too.
+ * The same for a successor of `known`, whose document is frozen and came from here. Parts that equal those of `known`
+ * are the same objects in the result, which is frozen too. `known.next(document)` is its revision, already expanded.
  */
-export function checkDocument(value: unknown, known?: ConfigurationDocument): CheckResult {
+export function checkDocument(value: unknown, known?: Revision): CheckResult {
   return atOnce(checkSteps(value, known))
 }
 
 /** `checkDocument` in steps. */
-export function* checkSteps(value: unknown, known?: ConfigurationDocument): Steps<CheckResult> {
+export function* checkSteps(value: unknown, known?: Revision): Steps<CheckResult> {
   const out = new ProblemList()
-  const document = yield* completeSteps(value, known, out)
+  const document = yield* completeSteps(value, known?.stored, out)
   // References between parts that are not even well-formed would only repeat the same complaints.
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   // Rules remember their findings only for frozen lists.
@@ -81,25 +82,25 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   const text = canonicalText(document)
   const slot = known === undefined ? {} : slotOf({ known: new WeakRef(known), text })
   if (slot.result !== undefined) return slot.result
-  const before = known && (yield* expansionSteps(known))
-  const expansion = yield* expansionSteps(document, known)
+  const before = known && (yield* known.expand())
+  const expansion = yield* (known?.next(document) ?? new Revision(document)).expand()
   checkSiteRouting(expansion, out)
   checkClear(document, out)
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   yield* checkExpanded(expansion, before?.document, text, out)
-  if (out.problems.length > 0) return { ok: false, problems: distinctProblems(inStored(document, out.problems)) }
+  if (out.problems.length > 0) return { ok: false, problems: distinctProblems(inStored(expansion, out.problems)) }
   if (known !== undefined) validated.add(document)
   return (slot.result = { ok: true, document, text })
 }
 
 /** The rules know only listeners, routes and pools, so the fields of their problems are those of the expanded document. */
 function* checkExpanded(
-  { document, stored }: Expansion,
-  known: ConfigurationDocument | undefined,
+  { document, sites }: Expansion,
+  known: ExpandedDocument | undefined,
   text: string,
   out: ProblemList,
 ): Steps {
-  if (known !== undefined && document !== stored) recordUnchangedParts(known, document, out)
+  if (known !== undefined && sites.size > 0) recordUnchangedParts(known, document, out)
   out.hasSameRouting = known !== undefined && hasSameRouting(known, document)
   out.hasSameSiteHosts = known !== undefined && hasSameSiteHosts(known, document)
   out.hasSameConnections = known !== undefined && same(known.discovery, document.discovery)
@@ -124,7 +125,7 @@ export function* completeSteps(
   return reader.read(withParts, '', out) as ConfigurationDocument
 }
 
-function hasSameRouting(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
+function hasSameRouting(before: ExpandedDocument, after: ExpandedDocument): boolean {
   return (
     (['vips', 'listeners', 'maps'] as const).every((list) => same(before[list], after[list])) &&
     before.pools.length === after.pools.length &&
@@ -132,10 +133,7 @@ function hasSameRouting(before: ConfigurationDocument, after: ConfigurationDocum
   )
 }
 
-function hasSameSiteHosts(
-  { sites: before = [] }: ConfigurationDocument,
-  { sites = [] }: ConfigurationDocument,
-): boolean {
+function hasSameSiteHosts({ sites: before = [] }: ExpandedDocument, { sites = [] }: ExpandedDocument): boolean {
   const keys = ['name', 'hosts', 'listeners'] as const
   return sites.every((site, at) => site === before[at] || keys.every((key) => same(site[key], before[at]?.[key])))
 }

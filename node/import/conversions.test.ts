@@ -4,6 +4,7 @@ import { validateDocument } from '../config/validate.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
 import type { Draft } from './draft/draft.ts'
 import { importHaproxy, importNginx } from './import.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 function documentOf(draft: Draft | string): ConfigurationDocument {
   if (typeof draft === 'string') throw new Error(draft)
@@ -29,7 +30,7 @@ function takenBy(
   } = {},
 ): string {
   const listener = more.listener ?? document.listeners[0]!
-  const view = explainRoute(document, listener, {
+  const view = explainRoute(revisionOf(document), listener, {
     method: more.method ?? 'GET',
     target,
     host: more.host ?? 'a.test',

@@ -4,8 +4,8 @@ import { coded, type Message } from '../../messages/message.ts'
 import { objectsOf } from '../config/change/plan.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { isLoopback, isWildcard } from '../config/values/address.ts'
-import { expandSites } from '../config/expansion/expand.ts'
 import { addressOf, hostAndPort, type CertificateNeed, type Draft, type Reliance } from './draft/draft.ts'
+import { Revision } from '../config/revision/revision.ts'
 
 export interface CutOverStep {
   readonly text: string
@@ -61,7 +61,7 @@ export function cutOverFactsOf(
   certificates: readonly CertificateNeed[],
   mainFile: string,
 ): CutOverFacts {
-  const document = expandSites(stored)
+  const document = new Revision(stored).expanded
   const members = document.pools.flatMap((pool) =>
     pool.members.map(({ name, address, port }) => ({ id: `${pool.name}/${name}`, address, port })),
   )
@@ -116,7 +116,7 @@ export function cutOverFactsOf(
 
 /** @param cluster undefined: none was named, so every step that may be needed is listed */
 export function cutOverList(facts: CutOverFacts, cluster?: TargetCluster): CutOverStep[] {
-  const present = cluster === undefined ? new Map() : objectsOf(expandSites(cluster.document))
+  const present = cluster === undefined ? new Map() : objectsOf(new Revision(cluster.document).expanded)
   const replaced = facts.objects.filter((path) => present.has(path))
   return [
     ...addressSteps(facts, cluster),

@@ -7,6 +7,7 @@ import { FakeProxy } from '../traffic/proxy/testing/fake-transport.ts'
 import { noFiles } from './draft/files.ts'
 import { formatOf } from './conversion.ts'
 import { convert } from './import.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 function imported(text: string, files = noFiles) {
   const made = convert(text, formatOf(text)!, files)
@@ -69,7 +70,7 @@ function destinations(text: string): string {
   const { document, listener } = imported(text)
   const question = { method: 'GET', target: '/', host: 'a.test', headers: [], source: '192.0.2.9' }
   return [{}, { alpn: ['x', 'h2'] }, { notTls: true }]
-    .map((client) => explainRoute(document, listener, { ...question, ...client }).pools[0]?.pool ?? '-')
+    .map((client) => explainRoute(revisionOf(document), listener, { ...question, ...client }).pools[0]?.pool ?? '-')
     .join(' ')
 }
 

@@ -1,12 +1,12 @@
 /** Imports that offer their sites as entries. */
 import test from 'ava'
 import { mergeParts } from '../config/change/merge.ts'
-import { expandSites } from '../config/expansion/expand.ts'
 import { validateInput } from '../config/typed.ts'
 import { parseYaml } from '../config/yaml/yaml.ts'
 import { cutOverList } from './cut-over.ts'
 import { entryOfferFor } from './entry-offer.ts'
 import { convert } from './import.ts'
+import { expandedOf } from '../config/testing/revisions.ts'
 
 const files = { read: (path: string) => [{ path, text: 'a.pem [alpn h2] A.test\nb.pem b.test\nc.pem\n' }] }
 const offered = (text: string, format = 'nginx', entries = {}) => convert(text, format, files, { entries })
@@ -35,7 +35,7 @@ test('each nginx server is an entry with its certificate, and the default one se
     made.document.listeners[0].routes.map(({ name }) => name),
     ['trace'],
   )
-  const { certificates } = expandSites(made.document).listeners[0].tls
+  const { certificates } = expandedOf(made.document).listeners[0].tls
   t.deepEqual([certificates[0], certificates.length], ['common', 4])
   t.deepEqual(parseYaml(made.yaml).document, made.document)
 })
@@ -66,7 +66,7 @@ test('a BIG-IP site has the certificate of its profile, and keeps its VIP in a c
   t.deepEqual(certificatesOf(made), ['b.test b'])
   t.deepEqual(made.document.sites[0].listen, [{ listener: 'www' }, { listener: 'plain' }])
   const { document } = validateInput(withAdded({ vips: [{ name: 'main', address: '192.0.2.1' }] }, made.document))
-  t.deepEqual(expandSites(document).listeners, expandSites(made.document).listeners)
+  t.deepEqual(expandedOf(document).listeners, expandedOf(made.document).listeners)
 })
 
 test('a site that the cluster has in routes stays in routes', (t) => {

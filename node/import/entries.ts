@@ -6,10 +6,10 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { SiteEntry } from '../config/schema/site.ts'
 import { aliasesOf, siteNames } from '../config/sites/reach.ts'
 import { validateDocument } from '../config/validate.ts'
-import { expansionOf } from '../config/expansion/expand.ts'
 import { sameValue } from '../config/values/compare.ts'
 import type { Draft } from './draft/draft.ts'
 import type { EntryOffer } from './entry-offer.ts'
+import { Revision } from '../config/revision/revision.ts'
 
 export function withEntries(routed: ConfigurationDocument, draft: Draft, offer: EntryOffer): ConfigurationDocument {
   const { except = [], present = [] } = offer
@@ -17,7 +17,7 @@ export function withEntries(routed: ConfigurationDocument, draft: Draft, offer: 
   const elsewhere = present.filter(({ listeners }) => !listeners.every((name) => own.has(name)))
   const kept = new Set([...except, ...elsewhere.flatMap(({ hosts }) => hosts)])
   const names = siteNames(routed).filter((name) => !aliasesOf(routed, name).some((one) => kept.has(one)))
-  const { document } = atOnce(convertSites(routed, names, certificateChoiceOf(draft)))
+  const { document } = atOnce(convertSites(new Revision(routed), names, certificateChoiceOf(draft)))
   return withNamedListeners(document) ?? routed
 }
 
@@ -25,7 +25,8 @@ export function withEntries(routed: ConfigurationDocument, draft: Draft, offer: 
 function withNamedListeners(document: ConfigurationDocument): ConfigurationDocument | undefined {
   const isOnVip = ({ listen }: SiteEntry): boolean => listen?.some(({ vip }) => vip !== undefined) ?? true
   if (document.sites?.some(isOnVip) !== true) return document
-  const { sites: placed, document: expanded } = expansionOf(document)
+  const revision = new Revision(document)
+  const { sites: placed, document: expanded } = revision.expansion
   const sites = document.sites.map((site) => {
     const listeners = placed.get(site.name)!.homes.map(({ listener }) => listener)
     if (!isOnVip(site)) return site
@@ -34,7 +35,7 @@ function withNamedListeners(document: ConfigurationDocument): ConfigurationDocum
       : { listen: [{ vip: document.vips[0]!.name }], ...site }
   })
   const result = validateDocument({ ...document, sites })
-  return result.ok && sameValue(expansionOf(result.document).document, expanded) ? result.document : undefined
+  return result.ok && sameValue(revision.next(result.document).expanded, expanded) ? result.document : undefined
 }
 
 /** The importers read no certificate, so they know only a listener's only one, and what the file says about a host. */

@@ -1,8 +1,8 @@
 /** Which sites an import may give a cluster as entries. The API uses it without loading the importers. Pure. */
-import { expansionOf } from '../config/expansion/expand.ts'
 import { hasRouting } from '../config/expansion/site-routes.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { siteNames } from '../config/sites/reach.ts'
+import { Revision } from '../config/revision/revision.ts'
 
 export interface EntryOffer {
   /** The hosts that stay in routes. */
@@ -19,7 +19,7 @@ export interface EntryOffer {
 export function entryOfferFor(document: ConfigurationDocument | undefined): EntryOffer {
   if (document === undefined) return {}
   const policies = document.sites?.filter((site) => !hasRouting(site)) ?? []
-  const present = [...expansionOf(document).sites.values()].map(({ site, homes }) => ({
+  const present = [...new Revision(document).expansion.sites.values()].map(({ site, homes }) => ({
     hosts: site.entry.hosts,
     listeners: homes.map(({ listener }) => listener.name),
   }))

@@ -5,6 +5,7 @@ import { explainRoute } from '../traffic/proxy/control/explain.ts'
 import type { Files } from './draft/files.ts'
 import type { Format } from './conversion.ts'
 import { convert } from './import.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 const hash = '$apr1$Example1$0123456789abcdefghijk.'
 const disk: Record<string, string> = {
@@ -22,7 +23,13 @@ function imported(text: string, format: Format) {
   const document = result.document as ConfigurationDocument
   const listener = document.listeners[0]!
   const at = (target: string, source = '192.0.2.1') => {
-    const { route } = explainRoute(document, listener, { method: 'GET', target, host: 'a.test', headers: [], source })
+    const { route } = explainRoute(revisionOf(document), listener, {
+      method: 'GET',
+      target,
+      host: 'a.test',
+      headers: [],
+      source,
+    })
     return listener.routes.find(({ name }) => name === route)
   }
   const isBlocked = result.notes.some(({ blocks }) => blocks)

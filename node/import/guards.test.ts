@@ -5,6 +5,7 @@ import { explainRoute } from '../traffic/proxy/control/explain.ts'
 import type { Format } from './conversion.ts'
 import { convert } from './import.ts'
 import { submissionErrors } from '../config/submission/submission.ts'
+import { revisionOf } from '../config/testing/revisions.ts'
 
 function imported(text: string, format: Format) {
   const result = convert(text, format)
@@ -13,7 +14,7 @@ function imported(text: string, format: Format) {
   const listener = document.listeners[0]!
   const at = (target: string) => {
     const request = { method: 'GET', target, host: 'a.test', headers: [], source: '192.0.2.1' }
-    const { route } = explainRoute(document, listener, request)
+    const { route } = explainRoute(revisionOf(document), listener, request)
     return listener.routes.find(({ name }) => name === route)
   }
   const isBlocked = result.notes.some(({ blocks }) => blocks)
@@ -190,7 +191,7 @@ test('the result has no password or path that is refused on submission', (t) => 
     'http-request deny if { path /a* }\nhttp-request auth unless { http_auth(staff) }',
     "userlist staff\nuser a insecure-password $6$salt$hash\nuser b insecure-password '${SECRET}'\nuser c insecure-password secret",
   )
-  t.deepEqual(submissionErrors(document), [])
+  t.deepEqual(submissionErrors(revisionOf(document)), [])
   t.deepEqual(
     document.authProviders!.basic[0]!.users.map(({ name }) => name),
     ['c'],
@@ -233,7 +234,13 @@ test('bug: a redirect whose target a later rule changes keeps the login, and its
     )
     const listener = document.listeners[0]!
     const explain = (target: string) =>
-      explainRoute(document, listener, { method: 'GET', target, host: 'a.test', headers: [], source: '192.0.2.1' })
+      explainRoute(revisionOf(document), listener, {
+        method: 'GET',
+        target,
+        host: 'a.test',
+        headers: [],
+        source: '192.0.2.1',
+      })
     t.false(isBlocked)
     t.false(listener.rules!.some((rule) => rule.redirect))
     t.like(explain('/a?q'), { status: 302, location })

@@ -2,7 +2,7 @@
 import type { Message } from '../../messages/message.ts'
 import type { VipStatus } from '../../vip/kernel/types.ts'
 import type { AlarmView, CriticalPeriod } from '../operations/alarms/schemas.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../config/schema/document.ts'
 import type { Sources } from '../traffic/discovery/source/source.ts'
 import type { ListenerCounters, MemberHealth } from '../observe/counters.ts'
 import type { History } from '../observe/history/history.ts'
@@ -122,7 +122,7 @@ export interface ClusterServiceContext extends ServiceContext {
 
 export interface AppliedPools {
   readonly revision: number
-  readonly document: ConfigurationDocument
+  readonly document: EffectiveDocument
   /** The document's pools with their discovered members. */
   readonly pools: ConfigurationDocument['pools']
   /** By this node's active checks. Undefined: the member has been removed since. */
@@ -152,15 +152,15 @@ export interface Service {
   /** After the workers have started. */
   start?(): void
   /** Waits until the disk serves the files that `configure` or the workers will load synchronously for the first time. */
-  probeFiles?(document: ConfigurationDocument): Promise<void>
+  probeFiles?(document: EffectiveDocument): Promise<void>
   /** Does the slow part of `configure` ahead, and caches it. */
-  prepare?(document: ConfigurationDocument): Steps
+  prepare?(document: EffectiveDocument): Steps
   /** Before the table of this document goes to the workers. The document has only the proxy's listeners. */
-  configure?(document: ConfigurationDocument): void
+  configure?(document: EffectiveDocument): void
   /** Returns the table that the workers get. Also called when only members have changed. */
-  extendTable?(document: ConfigurationDocument, table: RouteTable): RouteTable
+  extendTable?(document: EffectiveDocument, table: RouteTable): RouteTable
   /** Opens and closes the service's own listeners, after `configure`. `held`: as in `setHeld`; undefined: all. */
-  listen?(document: ConfigurationDocument, held?: readonly string[]): Promise<void>
+  listen?(document: EffectiveDocument, held?: readonly string[]): Promise<void>
   /** The VIP addresses to listen on have changed. */
   setHeld?(held: readonly string[]): Promise<void>
   useCertificates?(material: TlsMaterial): void

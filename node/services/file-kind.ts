@@ -1,6 +1,6 @@
 /** What a feature implements to have files of its own uploaded. `../features/file-kinds.ts` lists them. */
 import type { Message } from '../../messages/message.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { ExpandedDocument } from '../config/schema/document.ts'
 import type { FileContents, FileDescription } from '../state/files.ts'
 
 export interface FileReference {
@@ -40,5 +40,5 @@ export interface FileKind {
     options: UnpackOptions,
   ): Promise<Buffer | undefined> | undefined
   inspect(bytes: Buffer, fileName: string): Promise<Pick<FileDescription, 'contents' | 'databaseType' | 'builtEpochMs'>>
-  references(document: ConfigurationDocument): FileReference[]
+  references(document: ExpandedDocument): FileReference[]
 }

@@ -1,6 +1,6 @@
 /** Creates the services of a node, and calls their hooks. */
 import { hkdfSync } from 'node:crypto'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { EffectiveDocument } from '../config/schema/document.ts'
 import { Page } from '../observe/metrics/metrics.ts'
 import type { RouteTable } from '../traffic/proxy/route/table.ts'
 import type { ClusterServiceContext, Service, ServiceContext } from './context.ts'
@@ -48,15 +48,15 @@ export class Services {
     await Promise.all(this.call(name, ...parameters))
   }
 
-  extendTable(document: ConfigurationDocument, table: RouteTable): RouteTable {
+  extendTable(document: EffectiveDocument, table: RouteTable): RouteTable {
     return [...this.#all.values()].reduce((last, service) => service.extendTable?.(document, last) ?? last, table)
   }
 
-  *prepare(document: ConfigurationDocument): Steps {
+  *prepare(document: EffectiveDocument): Steps {
     for (const steps of this.call('prepare', document)) yield* steps
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     this.call('configure', document)
     // A start or a snapshot replaces the state without a new entry, and is always followed by the document.
     this.call('stateChanged')

@@ -1,6 +1,7 @@
-/** The downloaded copies of `listSources`, in the table `lists`, and the document that includes their addresses. */
+/** The downloaded copies of `listSources`, in the table `lists`, and the revision that includes their addresses. */
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Records, StoredRecord } from './records.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 type Source = NonNullable<ConfigurationDocument['listSources']>[number]
 type AccessList = NonNullable<ConfigurationDocument['accessLists']>[number]
@@ -54,24 +55,23 @@ function extended(list: AccessList, copy: ListCopy | undefined): AccessList {
   return extendedLists.get(list)!.list
 }
 
-const documents = new WeakMap<
-  ConfigurationDocument,
-  { readonly records: Records; readonly changes: number; readonly result: ConfigurationDocument }
->()
+/** The latest result of `withListCopies` for a revision, and the state of the table that it was made from. */
+const latestVariant = (revision: Revision): { result: Revision; records?: Records; changes?: number } => ({
+  result: revision,
+})
 
-/** The document as it is enforced, never to be stored. It is the same object until one of its lists changes. */
-export function withListCopies(document: ConfigurationDocument, state: CopyState): ConfigurationDocument {
-  const { listSources, accessLists } = document
-  if (listSources === undefined || accessLists === undefined) return document
+/** The revision as it is enforced. It is the same object until one of its lists changes. */
+export function withListCopies(revision: Revision, state: CopyState): Revision {
+  const { listSources, accessLists } = revision.stored
+  if (listSources === undefined || accessLists === undefined) return revision
   const records = state.records('lists')
-  const known = documents.get(document)
-  if (known?.records === records && known.changes === records.changes) return known.result
+  const latest = revision.index(latestVariant)
+  if (latest.records === records && latest.changes === records.changes) return latest.result
   const copies = new Map(listSources.map((source) => [source.accessList, copyOf(source, state)]))
   const lists = accessLists.map((list) => extended(list, copies.get(list.name)))
-  const before = known?.result ?? document
-  const result = lists.every((list, at) => list === before.accessLists![at])
-    ? before
-    : { ...document, accessLists: lists }
-  documents.set(document, { records, changes: records.changes, result })
-  return result
+  if (lists.some((list, at) => list !== latest.result.expanded.accessLists![at]))
+    latest.result = revision.withExpanded({ ...revision.expanded, accessLists: lists })
+  latest.records = records
+  latest.changes = records.changes
+  return latest.result
 }

@@ -2,10 +2,10 @@
  * A passive cluster stores a restored configuration without running it, so that it can stand beside the original.
  * Entering and leaving that mode each make a revision, which nodes apply like any other.
  */
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { AnyDocument } from '../config/schema/document.ts'
 import { withListCopies, type CopyState } from './list-copies.ts'
 import type { RecordStore, Records } from './records.ts'
-import { expandSites } from '../config/expansion/expand.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 /** The command level of passive restores, of `activate`, and of the table `activation`. */
 export const passiveLevel = 9
@@ -18,7 +18,7 @@ export function setMode(activation: RecordStore, value: 'passive' | 'active', in
 }
 
 /** Consensus, sign-ins and the route test need these. Every other section is off, including any future one. */
-const keptSections: ReadonlySet<string> = new Set<keyof ConfigurationDocument>([
+const keptSections: ReadonlySet<string> = new Set<keyof AnyDocument>([
   'failover',
   'console',
   'directory',
@@ -28,21 +28,19 @@ const keptSections: ReadonlySet<string> = new Set<keyof ConfigurationDocument>([
   'maps',
   'geoDatabases',
 ])
-const passiveDocuments = new WeakMap<ConfigurationDocument, ConfigurationDocument>()
 
 interface State extends Partial<CopyState> {
-  readonly document: ConfigurationDocument
+  readonly active: Revision
   readonly isPassive?: boolean
 }
 
-/** The document that nodes run, with its sites expanded. Whatever listens, announces or sends must read this one. */
-export function runningDocument(state: State): ConfigurationDocument {
-  const document = expandSites(state.document)
-  if (state.isPassive !== true)
-    return state.records === undefined ? document : withListCopies(document, state as CopyState)
-  if (!passiveDocuments.has(document)) {
-    const kept = Object.fromEntries(Object.entries(document).filter(([section]) => keptSections.has(section)))
-    passiveDocuments.set(document, { haechi: 1, vips: [], pools: [], listeners: [], ...kept })
-  }
-  return passiveDocuments.get(document)!
+function passiveVariant(revision: Revision): Revision {
+  const kept = Object.entries(revision.stored).filter(([section]) => keptSections.has(section))
+  return revision.next({ haechi: 1, vips: [], pools: [], listeners: [], ...Object.fromEntries(kept) })
+}
+
+/** The revision as nodes run it. Whatever listens, announces or sends must read this one. */
+export function runningRevision(state: State): Revision {
+  if (state.isPassive === true) return state.active.index(passiveVariant)
+  return state.records === undefined ? state.active : withListCopies(state.active, state as CopyState)
 }

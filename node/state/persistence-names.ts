@@ -1,7 +1,7 @@
 /** The replicated persistence names of pools and members (`../config/change/persistence-names.ts`). */
 import { followRenames, noNames, type PersistenceNames } from '../config/change/persistence-names.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { persistenceNamesLevel, recordLimits, type Records, type RecordStore, type RecordWrite } from './records.ts'
+import type { Revision } from '../config/revision/revision.ts'
 
 /** The command level from which the members of a merged pool keep the names of their cookies. */
 const mergedPoolsLevel: number = 12
@@ -22,13 +22,16 @@ interface NameParts {
 /** Updates the replicated names for a new revision. */
 export function storePersistenceNames(
   { level, appliedIndex, records }: NameParts,
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: Revision,
+  after: Revision,
 ): void {
   if (level < persistenceNamesLevel) return
   const table = records['persistence-names']
   const next = new Map(
-    [...followRenames(before, after, namesIn(table), level >= mergedPoolsLevel)].slice(0, recordLimits.records),
+    [...followRenames(before.expanded, after.expanded, namesIn(table), level >= mergedPoolsLevel)].slice(
+      0,
+      recordLimits.records,
+    ),
   )
   const writes: RecordWrite[] = []
   for (const key of table.entries.keys()) if (!next.has(key)) writes.push({ key, value: null })

@@ -402,7 +402,7 @@ export interface StoredTicketKeys {
   readonly atEpochMs: number
 }
 
-export interface Revision {
+export interface HistoryEntry {
   readonly revision: number
   readonly document: ConfigurationDocument
   readonly author: string

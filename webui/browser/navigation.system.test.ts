@@ -1,10 +1,10 @@
 /** The console in a browser: the sidebar, the More page, and the setup when its port is in use. */
-import { expandSites } from '../../node/config/expansion/expand.ts'
 import { makeCertificate } from '../../node/traffic/certificates/testing/chain.ts'
 import { demand } from '../../testing/demands.ts'
 import { opened, overflow, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import '../fixture/features.ts'
 import { places } from '../src/shell/places.ts'
+import { expandedOf } from '../../node/config/testing/revisions.ts'
 
 demand('whole-core')
 
@@ -68,7 +68,7 @@ withBrowser('with port 443 in use, the Exchange template offers another VIP or a
     await moveTo(/public/)
     await click('publish-site')
     await publish('mail')
-    const { listeners, pools } = expandSites(fixture.current.document)
+    const { listeners, pools } = expandedOf(fixture.current.document)
     const hosts = listeners.filter((one) => one.port === 443).map(({ routes }) => routes.flatMap((one) => one.hosts))
     t.deepEqual(hosts, [['blog.test', 'mail.test']])
     t.like(pools.at(-1), {

@@ -1,9 +1,9 @@
 /** The console in a browser: publishing a site, and uploading a certificate where it is needed. */
 import type { Page } from 'playwright-core'
-import { expandSites } from '../../node/config/expansion/expand.ts'
 import { makeCertificate } from '../../node/traffic/certificates/testing/chain.ts'
 import { opened, wholePage, withBrowser } from '../fixture/browser.ts'
 import { demand } from '../../testing/demands.ts'
+import { expandedOf } from '../../node/config/testing/revisions.ts'
 
 demand('whole-core')
 
@@ -62,6 +62,6 @@ withBrowser('the setup refuses plain HTTP on port 443, and hands over to an HTTP
       document.listeners.map(({ routes, tls }) => [routes, tls?.certificates]),
       [[[], ['blog']]],
     )
-    t.deepEqual(expandSites(document).listeners[0]?.tls?.certificates, ['blog', 'shop'])
+    t.deepEqual(expandedOf(document).listeners[0]?.tls?.certificates, ['blog', 'shop'])
   })
 })

@@ -1,8 +1,8 @@
 /** The console in a browser: the dialogs that change a site, among thousands of sites and on a phone. */
-import { expandSites } from '../../node/config/expansion/expand.ts'
 import { demand } from '../../testing/demands.ts'
 import { opened, screenshot, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
 import { addManySites } from '../fixture/many.ts'
+import { expandedOf } from '../../node/config/testing/revisions.ts'
 
 demand('whole-core')
 
@@ -14,7 +14,7 @@ for (const { name, size, ...options } of [
     await opened(options, async ({ page, fixture }) => {
       await addManySites(fixture, size)
       const routes = () =>
-        expandSites(fixture.current.document).listeners[0]!.routes.filter(({ hosts }) =>
+        expandedOf(fixture.current.document).listeners[0]!.routes.filter(({ hosts }) =>
           hosts.includes('site-1.example.test'),
         )
       const apply = async (dialog: string): Promise<void> => {
@@ -61,7 +61,7 @@ for (const { name, size, ...options } of [
       await page.getByTestId('site-remove').click()
       await page.getByRole('checkbox', { name: /pool-1/ }).uncheck()
       await apply('remove')
-      const pools = new Set(expandSites(fixture.current.document).pools.map((pool) => pool.name))
+      const pools = new Set(expandedOf(fixture.current.document).pools.map((pool) => pool.name))
       t.deepEqual([routes(), pools.has('pool-1'), pools.has('site-1-example-test-api')], [[], true, false])
     })
   })

@@ -2,11 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
 import type { ConfigView } from '../../node/api/contract/types.ts'
-import { expandSites } from '../../node/config/expansion/expand.ts'
 import { opened, overflow, settled, screenshot, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
 import { demand } from '../../testing/demands.ts'
 import { withSiteEntry, withSitePolicies } from '../fixture/sites.ts'
 import { completed } from '../src/draft/model/operations.ts'
+import { expandedOf } from '../../node/config/testing/revisions.ts'
 
 demand('whole-core')
 
@@ -71,7 +71,7 @@ for (const { name, ...options } of [
       await page.getByTestId('path-target').fill('/new')
       await apply(page)
       await pathRow(page, '/old').getByText('/new').waitFor()
-      const { pools, listeners } = expandSites(fixture.current.document)
+      const { pools, listeners } = expandedOf(fixture.current.document)
       t.like(pools.at(-1), { persistence: { type: 'cookie' }, healthCheck: { path: '/healthz' } })
       t.like(fixture.current.document.sites, [
         {

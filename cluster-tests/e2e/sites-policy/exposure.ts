@@ -1,11 +1,11 @@
 /** Reads the exposure table as an operator would, and compares it with real requests. */
-import { expandSites } from '../../../node/config/expansion/expand.ts'
 import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
 import type { Exposure } from '../../../node/features/sites/api-exposure-schemas.ts'
 import { concrete, describeVisit, isBelow, office, partner, plainPaths, spellings, stranger } from './model.ts'
 import type { Visit } from './model.ts'
 import type { Stage } from './stage.ts'
 import { strayHost } from './steps.ts'
+import { expandedOf } from '../../../node/config/testing/revisions.ts'
 
 type Row = Exposure['rows'][number]
 
@@ -33,7 +33,7 @@ function rowFor(rows: readonly Row[], path: string, isCovered = covers): Row | u
 }
 
 export function agrees(row: Row | undefined, visit: Visit, document: ConfigurationDocument): boolean {
-  const { pools } = expandSites(document)
+  const { pools } = expandedOf(document)
   const { status, reached } = visit
   if (row === undefined) return reached === undefined
   if (row.audience === 'nobody') return status >= 400 || status === 0

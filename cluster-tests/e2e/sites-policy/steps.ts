@@ -1,12 +1,12 @@
 /** What an operator does next. A step notes the wish in the model, and returns the calls that make the change. */
 import type { ConfigurationDocument, ConfigView, Listener } from '../../../node/api/contract/types.ts'
-import { expandSites } from '../../../node/config/expansion/expand.ts'
 import { withExpandedEdits } from '../../../node/config/expansion/write-back.ts'
 import { isSameGuard, isSamePort, office, outsider, partner } from './model.ts'
 import type { Guard, Intent, Port, Site } from './model.ts'
 import type { Stage } from './stage.ts'
 import type { Pick } from './starts.ts'
 import { applyYaml, currentWriters, releasedConsole, urlOf, withPolicy } from './writers.ts'
+import { expandedOf, revisionOf } from '../../../node/config/testing/revisions.ts'
 
 export interface Situation {
   readonly stage: Stage
@@ -39,12 +39,12 @@ const hasRouteGuards = ({ isRelease }: Situation, { guards }: Site): boolean =>
   guards.some(({ isInitial }) => isRelease || isInitial)
 const ownersOf = ({ intent, site }: Situation): Site[] => intent.sites.filter(({ server }) => server === site.server)
 const listenerAt = ({ document }: Situation, { address, port }: Port): Listener =>
-  expandSites(document).listeners.find((one) => one.address === address && one.port === port)!
+  expandedOf(document).listeners.find((one) => one.address === address && one.port === port)!
 const sparePorts = ({ stage, intent }: Situation): Port[] =>
   stage.ports.filter((port) => !intent.endpoints.some((one) => isSamePort(one, port)))
 
 function poolOf({ document, site }: Situation): string {
-  const pools = expandSites(document).pools.filter(({ members }) => members[0]?.port === site.server)
+  const pools = expandedOf(document).pools.filter(({ members }) => members[0]?.port === site.server)
   return (pools.find(({ name }) => name.includes(site.name)) ?? pools[0]!).name
 }
 
@@ -128,7 +128,7 @@ const addAddress: Draw = (situation) => {
   if (!isRelease && !plain!.sites.includes(site.name)) {
     // An imported redirect leads to port 443, and so not to the site.
     if (
-      !expandSites(situation.document).listeners.some(({ routes }) =>
+      !expandedOf(situation.document).listeners.some(({ routes }) =>
         routes.some((one) => one.redirect?.port && one.hosts.includes(site.hosts[0]!)),
       )
     )
@@ -191,8 +191,8 @@ const addRoute: Draw = (situation) => {
     ...old,
     routes: [{ name: `front-${history.length}`, pool: poolOf(situation), ...match } as never, ...old.routes],
   }
-  const expanded = expandSites(document)
-  const edited = withExpandedEdits(document, {
+  const expanded = expandedOf(document)
+  const edited = withExpandedEdits(revisionOf(document).expansion, {
     ...expanded,
     listeners: expanded.listeners.with(expanded.listeners.indexOf(old), listener),
   })

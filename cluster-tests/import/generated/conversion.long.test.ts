@@ -10,7 +10,6 @@ import test, { type ExecutionContext } from 'ava'
 import { atOnce } from '../../../node/base/slices/steps.ts'
 import { convertSites } from '../../../node/config/adoption/convert.ts'
 import type { CertificateOf } from '../../../node/config/adoption/front.ts'
-import { expandSites } from '../../../node/config/expansion/expand.ts'
 import type { ConfigurationDocument, Listener } from '../../../node/config/schema/document.ts'
 import { namesOn, siteNames } from '../../../node/config/sites/reach.ts'
 import { toYaml } from '../../../node/config/yaml/yaml.ts'
@@ -23,6 +22,7 @@ import { startHaechi } from '../../lab/standalone.ts'
 import { Draw, folders, officeAddress } from './draw.ts'
 import { certificates, probedHosts, sources, type Ground } from './shared-ports.ts'
 import { startMember } from './traffic.ts'
+import { expandedOf, revisionOf } from '../../../node/config/testing/revisions.ts'
 
 const { HAECHI_SEED = '1', HAECHI_SITES = '15', HAECHI_REPLAY } = process.env
 const numbers = HAECHI_REPLAY?.split(',').map(Number) ?? [...Array(Number(HAECHI_SITES)).keys()]
@@ -82,7 +82,7 @@ async function startProxy(t: ExecutionContext): Promise<(document: Configuration
     writeFileSync(proxy.file, JSON.stringify(document))
     proxy.process.kill('SIGHUP')
     await proxy.until('the document is active', () =>
-      expandSites(document).listeners.every(({ name }) => proxy.output().includes(`listener ${name}: `, length)),
+      expandedOf(document).listeners.every(({ name }) => proxy.output().includes(`listener ${name}: `, length)),
     )
   }
 }
@@ -105,7 +105,8 @@ for (const [source, drawFrom] of Object.entries(sources))
     for (const number of numbers) {
       const draw = new Draw(Number(HAECHI_SEED), number)
       const { text: file, routed, offered } = drawFrom(draw, ground)
-      const convert = (from: ConfigurationDocument, names: string[]) => atOnce(convertSites(from, names, certificateOf))
+      const convert = (from: ConfigurationDocument, names: string[]) =>
+        atOnce(convertSites(revisionOf(from), names, certificateOf))
       const names = siteNames(routed)
       const all = convert(routed, names)
       converted += all.converted.length

@@ -1,11 +1,11 @@
 /** Random configurations whose sites share an HTTP and an HTTPS port. */
-import { expandSites } from '../../../node/config/expansion/expand.ts'
 import type { ConfigurationDocument } from '../../../node/config/schema/document.ts'
 import { validateInput } from '../../../node/config/typed.ts'
 import { convert } from '../../../node/import/import.ts'
 import { folders, officeAddress, type Draw, type PoolMembers } from './draw.ts'
 import { requestRule } from './haproxy.ts'
 import { nginx } from './nginx.ts'
+import { expandedOf } from '../../../node/config/testing/revisions.ts'
 
 export interface Ground {
   readonly httpPort: number
@@ -236,7 +236,7 @@ function poolOf(name: string, server: string): object {
     sites: [{ name, hosts: ['a.test'], servers: [server], healthCheck: { type: 'none' } }],
   })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
-  return expandSites(result.document).pools[0]!
+  return expandedOf(result.document).pools[0]!
 }
 
 export interface Drawn {

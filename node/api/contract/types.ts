@@ -46,7 +46,10 @@ export type { Change, ChangeKind } from '../../config/change/diff.ts'
 export type { ForkHistory, ForkView } from '../../base/ipc/fork.ts'
 export type { Plan } from '../../config/change/plan.ts'
 export type {
+  AnyDocument,
   ConfigurationDocument,
+  EffectiveDocument,
+  ExpandedDocument,
   Problem,
   Vip,
   Pool,

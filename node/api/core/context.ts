@@ -3,7 +3,7 @@ import type { Assessment } from '../../observe/findings/assess.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ProposeResult } from '../../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
-import type { ConfigurationDocument, Member, Pool, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Member, Pool, Problem } from '../../config/schema/document.ts'
 import type { ProbeResult } from '../../traffic/health/probes.ts'
 import type { HeartStatus } from '../../base/ipc/link.ts'
 import type { History } from '../../observe/history/history.ts'
@@ -18,6 +18,7 @@ import type { Witnesses } from '../../operations/updates/witnesses.ts'
 import type { AuthContext } from '../auth/context.ts'
 import type { People } from './presence.ts'
 import type { AlarmHistoryItem, AlarmsView, ClusterOverview } from '../contract/types.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export type { Submission, SubmitResult }
 
@@ -99,11 +100,11 @@ export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmA
   readonly accessSearch: AccessSearch
   readonly services: Pick<Services, 'get' | 'call'>
   /** The settings that a running node's memory cannot hold. */
-  memoryWarnings(document: ConfigurationDocument): Problem[]
+  memoryWarnings(revision: Revision): Problem[]
   /** Probes the member of a pool once as its check would, applied or not. `limitMs`: longest time, milliseconds. */
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
   /** The addresses of the document's VIPs on which another machine responds. It takes up to three seconds. */
-  vipsInUse(document: ConfigurationDocument): Promise<readonly string[]>
+  vipsInUse(document: ExpandedDocument): Promise<readonly string[]>
   /** Value of `X-Haechi-Who-Answers` for requests through the cluster's own listeners. */
   readonly memberQuestion: string
   /** Prometheus text, made piece by piece as it is iterated. Read it through `scrapes`. */

@@ -19,6 +19,7 @@ import type { ValidationResult } from '../../config/validate.ts'
 import { parsePart, validatePart } from '../../config/change/merge.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
 import { limitSteps, parseYaml, readYaml } from '../../config/yaml/yaml.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export const yamlTypes: readonly string[] = ['application/yaml', 'application/x-yaml', 'text/yaml', 'text/x-yaml']
 
@@ -66,26 +67,22 @@ function inTurns<T>(steps: Steps<T>): Promise<T> {
 
 /**
  * Validates a body as a whole document. Problems of YAML name line and column. Rejects (429) when too many are waiting.
- * @param known the active document; the result shares its unchanged parts
+ * @param known the active revision; the result shares its unchanged parts
  */
-export async function readDocument(body: unknown, known?: ConfigurationDocument): Promise<ValidationResult> {
+export async function readDocument(body: unknown, known?: Revision): Promise<ValidationResult> {
   if (body instanceof YamlText) return readText(body, known)
   if (body === null || body === undefined) return { ok: false, problems: [fieldProblem('', apiMessages.emptyBody())] }
   return inTurns(inputSteps(body, { known }))
 }
 
 /** Does the slow part of a document's submission checks and warnings in slices. */
-export function prepareChecks(document: ConfigurationDocument): Promise<void> {
-  return inSlices(submissionSteps(document))
+export function prepareChecks(draft: Revision): Promise<void> {
+  return inSlices(submissionSteps(draft))
 }
 
 /** Validates a body as a part that is laid over the users' objects of `known`. Otherwise as `readDocument`. */
-export async function readPart(
-  body: unknown,
-  known: ConfigurationDocument,
-  prune: readonly string[],
-): Promise<ValidationResult> {
-  const base = withoutManaged(known)
+export async function readPart(body: unknown, known: Revision, prune: readonly string[]): Promise<ValidationResult> {
+  const base = withoutManaged(known.stored)
   if (body instanceof YamlText) return readText(body, known, { base, prune })
   return inTurns(validatePart(base, body ?? null, prune, known))
 }
@@ -100,7 +97,7 @@ export function withLines(body: unknown, problems: readonly Problem[]): readonly
 
 async function readText(
   { decoded }: YamlText,
-  known: ConfigurationDocument | undefined,
+  known: Revision | undefined,
   part?: { readonly base: ConfigurationDocument; readonly prune: readonly string[] },
 ): Promise<ValidationResult> {
   if (!decoded.ok) {
@@ -120,7 +117,8 @@ async function readText(
   // Starting a thread costs more than the scan, so a text over a limit gets none.
   const read = (await inTurns(limitSteps(text))) ?? (await readApart(documentWorker, work, unread))
   if (!read.ok) return read
-  const document: unknown = known === undefined ? JSON.parse(read.text) : await inTurns(parseSharing(read.text, known))
+  const document: unknown =
+    known === undefined ? JSON.parse(read.text) : await inTurns(parseSharing(read.text, known.stored))
   return {
     ok: true,
     document: await inTurn(() => frozen(document as ConfigurationDocument)),

@@ -7,6 +7,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Fields } from '../../config/values/fields.ts'
 import { withOpenedConditions } from '../../traffic/certificates/listener-secrets.ts'
 import { sealerOf } from '../../traffic/certificates/seal.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export const isViewer = ({ identity }: FastifyRequest): boolean => identity !== null && !hasRole(identity, 'operator')
 
@@ -50,3 +51,7 @@ function maskedChange(object: Fields): Fields {
   }
   return result
 }
+
+/** `visibleTo` for a revision. */
+export const visibleRevision = (request: FastifyRequest, revision: Revision): Revision =>
+  revision.next(visibleTo(request, revision.stored))

@@ -4,6 +4,7 @@ import { planOf } from '../../config/change/plan.ts'
 import { validateInput } from '../../config/typed.ts'
 import { frozen } from '../../config/values/frozen.ts'
 import { renderPlan } from './rendering.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const site = (number: number, port = 80) => ({
   name: `site-${number}`,
@@ -11,7 +12,7 @@ const site = (number: number, port = 80) => ({
   servers: [`192.0.2.1:${port}`, '192.0.2.2:80'],
 })
 const sites = Array.from({ length: 1000 }, (_, number) => site(number))
-const successor = (known, list) => validateInput({ sites: list }, { known })
+const successor = (known, list) => validateInput({ sites: list }, { known: revisionOf(known) })
 const active = successor(frozen(validateInput({}).document), sites).document
 
 test('the plan for revisions that share their parts equals that for copies of them', async (t) => {

@@ -9,7 +9,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { inSlices } from '../../base/slices/slices.ts'
-import type { Revision } from '../../state/types.ts'
+import type { HistoryEntry } from '../../state/types.ts'
 import { clientAddress, type Identity, identityOfRequest, isStillAuthenticated } from '../auth/guard.ts'
 import { problem } from '../contract/problems.ts'
 import type { RouteOptions } from '../core/route-kit.ts'
@@ -272,7 +272,7 @@ function knownRevision(request: FastifyRequest, revision: number): number {
   return known > revision ? revision - 1 : known
 }
 
-function revisionOf({ revision, author, comment, atEpochMs, rolledBackTo }: Revision): EventData['revision'] {
+function revisionOf({ revision, author, comment, atEpochMs, rolledBackTo }: HistoryEntry): EventData['revision'] {
   return { revision, author, comment, atEpochMs, rolledBackTo }
 }
 

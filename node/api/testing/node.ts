@@ -24,7 +24,6 @@ import { Services } from '../../services/services.ts'
 import { testOptions } from '../../services/testing/context.ts'
 import * as features from '../../features/services.ts'
 import { assess } from '../../observe/findings/assess.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { encodeCommand } from '../../state/encoding/command.ts'
 import { emptyParts, writeSnapshot } from '../../state/encoding/snapshot.ts'
 import { commandLevel, oldestPeer } from '../../state/level.ts'
@@ -46,8 +45,7 @@ import { SignInAudit } from '../auth/sign-in-audit.ts'
 import { SignInLimit } from '../auth/sign-in-limit.ts'
 import { SignedSessions } from '../auth/signed-session.ts'
 import type { DynamicQuorumView, NodeReport } from '../contract/types.ts'
-import { runningDocument } from '../../state/passive.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
+import { runningRevision } from '../../state/passive.ts'
 
 export const clusterId = '6f2c1b34-5a0e-4c1d-9d35-0a4b9c1d2e3f'
 export const passwords: Readonly<Record<UserRole, string>> = {
@@ -256,7 +254,7 @@ export class TestNode implements NodeContext {
   }
 
   report(): NodeReport {
-    const document = expandSites(this.#state.document)
+    const document = this.#state.active.expanded
     return {
       id: 'n1',
       atEpochMs: Date.now(),
@@ -318,7 +316,7 @@ export class TestNode implements NodeContext {
       clusterId,
       atEpochMs: Date.now(),
       revision: this.#state.revision,
-      document: effectiveDocument(runningDocument(this.#state)),
+      document: runningRevision(this.#state).effective,
       heart: this.heart(),
       reports: new Map([['n1', this.report()]]),
       rates: this.#rates,
@@ -334,7 +332,7 @@ export class TestNode implements NodeContext {
   #assess(overview: ReturnType<typeof buildOverview>) {
     return assess({
       overview,
-      document: effectiveDocument(runningDocument(this.#state)),
+      document: runningRevision(this.#state).effective,
       isPassive: this.#state.isPassive,
       measured: this.heart(),
     })
@@ -463,7 +461,7 @@ export class TestNode implements NodeContext {
       history: this.history,
     }
     this.#services ??= new Services(Object.values(features), testOptions({ nodeId: this.selfId, cluster }))
-    this.#services.configure(expandSites(this.state().document))
+    this.#services.configure(this.state().active.effective)
     return this.#services
   }
 

@@ -1,15 +1,14 @@
 /** The certificates and pools that administrator-only settings refer to. They are administrator-only too. */
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
 import { certificateNamesOf, issuedKeyPairsOf, poolReferencesOf } from '../../config/schema/certificate-names.ts'
-import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Pool } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import { monitoredPools } from './monitor-paths.ts'
 import type { Reference } from './route-scope.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 /** The pools that administrator-only settings send requests to, each with the field that names it. */
-const calledPools = (document: ConfigurationDocument): Reference[] =>
+const calledPools = (document: ExpandedDocument): Reference[] =>
   poolReferencesOf(document)
     .filter(
       ({ annotations, parent }) => annotations.administratorOnly !== undefined && !('managedBy' in (parent as object)),
@@ -17,12 +16,12 @@ const calledPools = (document: ConfigurationDocument): Reference[] =>
     .map(({ text, field }) => ({ name: text, field }))
 
 /** By name in the certificate store, the administrator-only field that depends on it. */
-export function administratorCertificates(document: ConfigurationDocument): Map<string, string> {
+export function administratorCertificates(document: ExpandedDocument): Map<string, string> {
   const fields = new Map<string, string>()
   for (const { field, name, administratorOnly } of certificateNamesOf(document))
     if (administratorOnly !== undefined) fields.set(name, field)
   for (const { name: pool, field } of calledPools(document)) {
-    const tls = expandSites(document).pools.find(({ name }) => name === pool)?.tls
+    const tls = document.pools.find(({ name }) => name === pool)?.tls
     for (const name of [tls?.authority, tls?.certificate])
       if (name !== undefined && name !== '') fields.set(name, field)
   }
@@ -30,11 +29,7 @@ export function administratorCertificates(document: ConfigurationDocument): Map<
 }
 
 /** By name, the called and monitored pools, and those with a Unix socket or an administrator-only key pair. */
-export function administratorPools(
-  stored: ConfigurationDocument,
-  pools = expandSites(stored).pools,
-): Map<string, Reference> {
-  const document = expandSites(stored)
+export function administratorPools(document: ExpandedDocument, pools = document.pools): Map<string, Reference> {
   const certificates = administratorCertificates(document)
   const references = new Map<string, Reference>()
   for (const { name: pool, tls } of pools) {
@@ -58,7 +53,7 @@ export function administratorPools(
  * Each use of a key pair outside administrator-only settings, as `[user, name]`. A listener uses the key pairs of the
  * pools that it sends requests to, except the `calledPools`: their sign-in pages are meant to be published.
  */
-function keyPairUses(document: ConfigurationDocument): (readonly [string, string])[] {
+function keyPairUses(document: ExpandedDocument): (readonly [string, string])[] {
   const presented = new Map(document.pools.map(({ name, tls }) => [name, tls?.certificate]))
   for (const { name } of calledPools(document)) presented.delete(name)
   return [
@@ -81,7 +76,7 @@ const withoutMemberStates = (pool: Pool | undefined): unknown =>
   pool && { ...pool, members: pool.members.map((member) => ({ ...member, state: '', weight: 0 })) }
 
 /** The first administrator-only object that `after` changes or newly uses, with the field that refers to it. */
-export function changedReference(before: ConfigurationDocument, after: ConfigurationDocument): Reference | undefined {
+export function changedReference(before: ExpandedDocument, after: ExpandedDocument): Reference | undefined {
   const references = administratorPools(before, after.pools)
   const pools = new Map(before.pools.map((pool) => [pool.name, pool]))
   const changed = after.pools.find(

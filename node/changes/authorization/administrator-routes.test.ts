@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { administratorPools } from './administrator-references.ts'
 import { authorize } from './authorize.ts'
+import { expandedOf, revisionOf } from '../../config/testing/revisions.ts'
 
 const pool = (name: string, member: object) => ({ name, members: [{ name: 'a', ...member }] })
 const poolsWith = (member: object = {}, other: object = {}) => [
@@ -30,7 +31,7 @@ function site(routes: object[], listener: object = {}, rest: object = {}, ...mor
 }
 
 const refusal = (before: ConfigurationDocument, after: ConfigurationDocument): string =>
-  authorize({ role: 'operator' }, before, after)?.forbidden.text ?? ''
+  authorize({ role: 'operator' }, revisionOf(before), revisionOf(after))?.forbidden.text ?? ''
 
 const scripted = { ...shop, paths: ['/admin'], scripts: ['check'] }
 
@@ -139,7 +140,7 @@ for (const [kind, rest] of Object.entries({ with: monitorOn({ listener: 'web' })
       t.regex(refusal(site([shop], {}, rest), after), /monitors\/0\/secrets/)
     const mapped = (to: string) => site([{ ...shop, poolMap: 'm' }], {}, { ...rest, ...mapTo(to) })
     t.regex(refusal(mapped('app'), mapped('other')), /monitors\/0\/secrets/)
-    t.true(administratorPools(site([shop], {}, rest)).has('app'), 'no server can register')
+    t.true(administratorPools(expandedOf(site([shop], {}, rest))).has('app'), 'no server can register')
   })
 
   test(`an operator can drain members and change other sites beside a monitor ${kind} a listener`, (t) => {

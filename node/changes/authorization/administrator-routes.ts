@@ -1,7 +1,7 @@
 /** Finds changes of routing that take requests away from a script, or send new ones to a Unix socket. Pure. */
 import { poolsOfMap } from '../../config/rules/pool-maps.ts'
 import { poolsOfRoute } from '../../config/rules/route.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import {
@@ -20,7 +20,7 @@ import { addressesOf } from '../../config/values/listener-address.ts'
 const hasScripts = ({ scripts }: Route): boolean => (scripts?.length ?? 0) > 0
 
 /** The first route or listener of `after` by which requests avoid a script that `before` runs for them. */
-export function bypassedScript(before: ConfigurationDocument, after: ConfigurationDocument): Reference | undefined {
+export function bypassedScript(before: ExpandedDocument, after: ExpandedDocument): Reference | undefined {
   const listeners = new Map(before.listeners.map((listener) => [listener.name, listener]))
   for (const [index, listener] of after.listeners.entries()) {
     const { name, routes } = listener
@@ -60,7 +60,7 @@ interface SocketUse {
 }
 
 /** By listener, route and pool. */
-function socketUses(document: ConfigurationDocument, sockets: ReadonlyMap<string, string>): Map<string, SocketUse> {
+function socketUses(document: ExpandedDocument, sockets: ReadonlyMap<string, string>): Map<string, SocketUse> {
   const uses = new Map<string, SocketUse>()
   const maps = new Map(
     document.maps?.map((map) => {
@@ -97,7 +97,7 @@ function socketUses(document: ConfigurationDocument, sockets: ReadonlyMap<string
 }
 
 /** The first pool with a Unix socket that `after` sends other requests to than `before` does. */
-export function exposedSocket(before: ConfigurationDocument, after: ConfigurationDocument): Reference | undefined {
+export function exposedSocket(before: ExpandedDocument, after: ExpandedDocument): Reference | undefined {
   const sockets = new Map<string, string>()
   for (const [index, { name, members }] of after.pools.entries()) {
     const position = members.findIndex(({ address }) => isUnixAddress(address))

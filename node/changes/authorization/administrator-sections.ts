@@ -2,7 +2,7 @@
  * Enforces the annotation `administratorOnly`. Such fields determine which servers nodes call, and with which secrets.
  */
 import { annotationsOf, type AdministratorOnly } from '../../config/schema/base/parts.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { AnyDocument } from '../../config/schema/document.ts'
 import { schemaFields } from '../../config/schema/fields.ts'
 import type { Fields } from '../../config/values/fields.ts'
 
@@ -30,8 +30,8 @@ function protectedText(section: Section, value: unknown, depth = 0): string {
 /** The first section that differs. Secrets are compared as they were sent: opening them would confirm a guess. */
 export function changedSection(
   sections: readonly Section[],
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: AnyDocument,
+  after: AnyDocument,
 ): Section | undefined {
   return sections.find((one) => protectedText(one, before) !== protectedText(one, after))
 }

@@ -1,6 +1,6 @@
 /** Finds changes that take requests away from a site's scripts, and lists what sites refuse. Pure. */
 import { hostsMayOverlap } from '../../config/overlap/overlap.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../config/schema/document.ts'
 import { sitePartsWith } from '../../config/schema/site-parts.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
@@ -18,7 +18,7 @@ const exceptedPaths = ({ paths = [] }: SitePolicy, guard: 'scripts' | 'deny'): s
 const scriptScopeOf = (site: SitePolicy): unknown => [site.hosts, site.listeners, exceptedPaths(site, 'scripts')]
 
 /** What leads around a site's scripts: TLS passthrough, or a rewrite of a path that has an exception. */
-function detoursOf({ routes, rules = [] }: Listener, site: SitePolicy, document: ConfigurationDocument): unknown[] {
+function detoursOf({ routes, rules = [] }: Listener, site: SitePolicy, document: ExpandedDocument): unknown[] {
   const hasExceptions = exceptedPaths(site, 'scripts').length > 0
   const rewriting = hasExceptions
     ? [
@@ -33,7 +33,7 @@ function detoursOf({ routes, rules = [] }: Listener, site: SitePolicy, document:
 }
 
 /** The first site or listener of `after` that changes which requests the scripts of a site get. */
-export function bypassedSiteScript(before: ConfigurationDocument, after: ConfigurationDocument): Reference | undefined {
+export function bypassedSiteScript(before: ExpandedDocument, after: ExpandedDocument): Reference | undefined {
   const parts = sitePartsWith(after, 'scripts').filter(({ owner }) => owner.scripts!.length > 0)
   if (parts.length === 0) return undefined
   const known = new Map(before.listeners.map((listener) => [listener.name, listener]))
@@ -54,11 +54,7 @@ export function bypassedSiteScript(before: ConfigurationDocument, after: Configu
 }
 
 /** One value for each host and path that sites refuse on a route, or without `route` on the default pool. */
-export function siteDenials(
-  { sites = [] }: ConfigurationDocument,
-  listener: string,
-  route: Route | undefined,
-): string[] {
+export function siteDenials({ sites = [] }: ExpandedDocument, listener: string, route: Route | undefined): string[] {
   return entriesWith(sites, 'paths').flatMap(([, site]) => {
     const hosts = site.hosts.filter((host) => route === undefined || hostsMayOverlap(route, { hosts: [host] }))
     if (hosts.length === 0 || !holdsOn(site, listener)) return []

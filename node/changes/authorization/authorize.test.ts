@@ -6,6 +6,7 @@ import { administratorSections, changedSection } from './administrator-sections.
 import { authorize } from './authorize.ts'
 import { hasRole, principalOfAuthor } from './principal.ts'
 import { mapsReadBy, mayIntercept, mayRefuse } from './route-scope.ts'
+import { expandedOf, revisionOf } from '../../config/testing/revisions.ts'
 
 const roles = ['viewer', 'operator', 'administrator'] as const
 const operator = { role: 'operator' } as const
@@ -45,7 +46,7 @@ function edited(edit, document = before) {
   return after
 }
 const allows = (principal, edit, document = before) =>
-  authorize(principal, document, edited(edit, document)) === undefined
+  authorize(principal, revisionOf(document), revisionOf(edited(edit, document))) === undefined
 
 test('a role includes exactly the lower ones', (t) => {
   t.deepEqual(
@@ -128,10 +129,10 @@ const refused = {
 for (const [title, edit] of Object.entries(refused))
   test(`an operator is refused ${title}, also at the second attempt`, (t) => {
     const after = edited(edit)
-    t.truthy(authorize(operator, before, after))
-    t.truthy(authorize(operator, before, after))
-    t.is(authorize(administrator, before, after), undefined)
-    t.truthy(authorize(operator, before, after))
+    t.truthy(authorize(operator, revisionOf(before), revisionOf(after)))
+    t.truthy(authorize(operator, revisionOf(before), revisionOf(after)))
+    t.is(authorize(administrator, revisionOf(before), revisionOf(after)), undefined)
+    t.truthy(authorize(operator, revisionOf(before), revisionOf(after)))
   })
 
 for (const [title, edit] of Object.entries({
@@ -145,10 +146,10 @@ for (const [title, edit] of Object.entries({
 test('an allowed change allows neither another result nor another starting point', (t) => {
   const harmless = edited((next) => next.pools[0].members[0].weight++)
   const harmful = edited(refused['a script'])
-  t.is(authorize(operator, before, harmless), undefined)
-  t.truthy(authorize(operator, before, harmful))
-  t.truthy(authorize(operator, harmful, harmless))
-  t.truthy(authorize({ role: 'viewer' }, before, harmless))
+  t.is(authorize(operator, revisionOf(before), revisionOf(harmless)), undefined)
+  t.truthy(authorize(operator, revisionOf(before), revisionOf(harmful)))
+  t.truthy(authorize(operator, revisionOf(harmful), revisionOf(harmless)))
+  t.truthy(authorize({ role: 'viewer' }, revisionOf(before), revisionOf(harmless)))
 })
 
 test('a grant never allows more than the operator role', (t) => {
@@ -159,7 +160,7 @@ test('a grant never allows more than the operator role', (t) => {
 })
 
 test('the authority and the key pair of a called pool are administrator-only', (t) => {
-  t.deepEqual([...administratorCertificates(before).keys()], ['sso-ca', 'sso-key'])
+  t.deepEqual([...administratorCertificates(expandedOf(before)).keys()], ['sso-ca', 'sso-key'])
 })
 
 for (const [section, value] of Object.entries({ directory: { ldap: {} }, backups: [{ name: 'b' }] }))

@@ -3,9 +3,8 @@ import { apiMessages } from '../../../messages/en/api.ts'
 import type { Message } from '../../../messages/message.ts'
 import { connectionOfOwner, managedObjects, withManaged } from '../../config/change/managed.ts'
 import type { AdministratorOnly } from '../../config/schema/base/parts.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { changedReference } from './administrator-references.ts'
 import { bypassedScript, exposedSocket } from './administrator-routes.ts'
 import { administratorSections, changedSection } from './administrator-sections.ts'
@@ -15,9 +14,9 @@ import { grantMessages } from '../../../messages/en/grants.ts'
 import { scopeOf, siteOfHost } from './grant-scope.ts'
 import { ungrantedChange } from './granted-changes.ts'
 import { bypassedSiteScript } from './administrator-sites.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { storedPointer } from '../../config/expansion/origins.ts'
 import { pointerIn } from '../../config/change/objects.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** Why a change is refused, as a response (`forbidden`) and as a clause for other messages (`skipped`). */
 export type Denial = Pick<AdministratorOnly, 'forbidden' | 'skipped'>
@@ -27,14 +26,10 @@ export const denialOf = (cause: Message): Denial => ({ forbidden: apiMessages.un
 const signInSections = administratorSections.filter(({ grantsAccess }) => grantsAccess === true)
 
 /** Why `principal` may not replace `before` with `after`; undefined if it may. */
-export function authorize(
-  principal: Principal,
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-): Denial | undefined {
+export function authorize(principal: Principal, before: Revision, after: Revision): Denial | undefined {
   if ('controller' in principal) {
     const name = principal.controller
-    if (same(notManagedBy(name, before), notManagedBy(name, after))) return undefined
+    if (same(notManagedBy(name, before.stored), notManagedBy(name, after.stored))) return undefined
     return denialOf(apiMessages.controllerScope({ name }))
   }
   if (!hasRole(principal, 'operator')) {
@@ -45,37 +40,35 @@ export function authorize(
   // A grant never allows more than the operator role.
   if (!hasRole(principal, 'administrator')) return authorizeOperator(before, after)
   // A token that is limited to topics would gain full access by changing who can sign in.
-  return (principal.token?.topics.length ?? 0) > 0 ? changedSection(signInSections, before, after) : undefined
+  return (principal.token?.topics.length ?? 0) > 0
+    ? changedSection(signInSections, before.stored, after.stored)
+    : undefined
 }
 
 /** Why `principal` may not purge responses of these lowercase hosts, or of any host; undefined if it may. */
 export function authorizePurge(
   principal: UserPrincipal,
   hosts: readonly string[] | 'any',
-  document: ConfigurationDocument,
+  active: Revision,
 ): Message | undefined {
   if (hasRole(principal, 'operator')) return undefined
   if (hosts === 'any') return grantMessages.purgeScope()
-  const { sites } = scopeOf(principal.grants?.() ?? [], 'purge', document)
-  const site = hosts.map((host) => siteOfHost(host, document)).find((name) => !sites.has(name))
+  const { sites } = scopeOf(principal.grants?.() ?? [], 'purge', active)
+  const site = hosts.map((host) => siteOfHost(host, active)).find((name) => !sites.has(name))
   return site === undefined ? undefined : denialOf(grantMessages.notOnSite({ right: 'purge', site })).forbidden
 }
 
 /** Refuses changes to administrator-only settings, and to the objects that they depend on. */
-function authorizeOperator(active: ConfigurationDocument, draft: ConfigurationDocument): Denial | undefined {
-  const [before, after] = [expandSites(active), expandSites(draft)]
+function authorizeOperator(active: Revision, draft: Revision): Denial | undefined {
+  const [before, after] = [active.expanded, draft.expanded]
   // Disabling an object acts like removing it, and a disabled object must be safe to enable, so both forms count.
-  const [was, now] = [effectiveDocument(before), effectiveDocument(after)]
+  const [was, now] = [active.effective, draft.effective]
   const denial = protectedChange(before, after, draft)
   return denial ?? (was === before && now === after ? undefined : protectedChange(was, now, draft))
 }
 
-/** @param draft the stored form of `after` */
-function protectedChange(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-  draft: ConfigurationDocument,
-): Denial | undefined {
+/** @param after a form of `draft` */
+function protectedChange(before: ExpandedDocument, after: ExpandedDocument, draft: Revision): Denial | undefined {
   const section = changedSection(administratorSections, before, after)
   if (section !== undefined) return section
   const reference =
@@ -85,7 +78,7 @@ function protectedChange(
     bypassedSiteScript(before, after) ??
     divertedMonitor(before, after)
   if (reference === undefined) return undefined
-  const field = storedPointer(draft, pointerIn(expandSites(draft), after, reference.field))
+  const field = storedPointer(draft.expansion, pointerIn(draft.expanded, after, reference.field))
   return denialOf(apiMessages.administratorReference({ ...reference, field }))
 }
 

@@ -1,11 +1,11 @@
 /** A grant for a site covers its entry, and allows no more than on routes. */
 import test from 'ava'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { withIntent } from '../../config/operational/intents.ts'
 import { withValue, type Path } from '../../config/operational/paths.ts'
 import { validateInput } from '../../config/typed.ts'
 import { allRights } from '../../state/accounts/grants.ts'
 import { authorize } from './authorize.ts'
+import { expandedOf, revisionOf } from '../../config/testing/revisions.ts'
 
 function valid(value: object) {
   const result = validateInput(value)
@@ -52,10 +52,10 @@ for (const [needed, path, value] of [
     for (const before of [active, edited(['defaultOn'], ['http'])]) {
       const after = edited(path, value, before)
       t.deepEqual(
-        allRights.filter((right) => authorize(holder([right]), before, after) === undefined),
+        allRights.filter((right) => authorize(holder([right]), revisionOf(before), revisionOf(after)) === undefined),
         [needed],
       )
-      t.truthy(authorize(holder(allRights, 'blog.test'), before, after))
+      t.truthy(authorize(holder(allRights, 'blog.test'), revisionOf(before), revisionOf(after)))
     }
   })
 
@@ -79,12 +79,12 @@ for (const [path, value] of [
   [['name'], 'store'],
 ] as const)
   test(`no right on a site allows this change of its ${path.join('/')}`, (t) => {
-    t.truthy(authorize(holder(allRights), active, edited(path, value)))
+    t.truthy(authorize(holder(allRights), revisionOf(active), revisionOf(edited(path, value))))
   })
 
 test('a grant converts no site, in either direction', (t) => {
-  t.truthy(authorize(holder(allRights), active, expandSites(active)))
-  t.truthy(authorize(holder(allRights), expandSites(active), active))
+  t.truthy(authorize(holder(allRights), revisionOf(active), revisionOf(expandedOf(active))))
+  t.truthy(authorize(holder(allRights), revisionOf(expandedOf(active)), revisionOf(active)))
 })
 
 test("a team's file cannot remove a server by omitting it while it drains", (t) => {
@@ -92,7 +92,10 @@ test("a team's file cannot remove a server by omitting it while it drains", (t) 
   const draining = edited(['servers'], [{ ...first, state: 'drain', disableAt: '2999-01-01T00:00:00Z' }, second])
   const before = valid(withIntent(draining, active, { kind: 'edit', author: 'a', sinceEpochMs: 1 }))
   const after = valid(withIntent(edited(['servers'], [{ ...second, weight: 2 }]), before, { kind: 'file' }))
-  t.regex(authorize(holder(allRights), before, after)!.forbidden.text, /sites\/shop\/servers needs the operator role/)
+  t.regex(
+    authorize(holder(allRights), revisionOf(before), revisionOf(after))!.forbidden.text,
+    /sites\/shop\/servers needs the operator role/,
+  )
 })
 
 test("a grant closes unknown hosts only where they get nothing but the site's servers", (t) => {
@@ -102,7 +105,8 @@ test("a grant closes unknown hosts only where they get nothing but the site's se
       listeners: [{ name: 'web', address: '0.0.0.0', port: 80, ...listener }],
       sites: [shop, blog],
     })
-    return authorize(holder(['maintenance']), before, edited(['maintenance'], {}, before))?.forbidden.text
+    return authorize(holder(['maintenance']), revisionOf(before), revisionOf(edited(['maintenance'], {}, before)))
+      ?.forbidden.text
   }
   t.is(denial([], { pool: 'shop' }), undefined)
   t.is(denial(['10.0.0.1:80']), undefined)

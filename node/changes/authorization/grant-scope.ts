@@ -2,15 +2,15 @@
 import { mappedPools, poolsOfMap } from '../../config/rules/pool-maps.ts'
 import { poolsOfRoute } from '../../config/rules/route.ts'
 import { poolReferencesOf } from '../../config/schema/certificate-names.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { aliasesOf } from '../../config/sites/reach.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { siteNames } from '../../config/expansion/expanded-site.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** Stands for traffic that belongs to no named site. No grant can name it. */
 export const anyHost = '*'
@@ -44,7 +44,7 @@ export function hostsOfRoute({ protocol }: Listener, { hosts, match }: Route): s
 }
 
 /** By script: the names that `usePool()` may get. These are its quoted words, and the values of the maps among them. */
-function poolsOfScripts({ scripts = [], maps = [] }: ConfigurationDocument): Map<string, string[]> {
+function poolsOfScripts({ scripts = [], maps = [] }: ExpandedDocument): Map<string, string[]> {
   return new Map(
     scripts.map(({ name, source }) => {
       const words = new Set(source.includes('usePool') ? source.match(/(?<=['"`])[\w.-]+(?=['"`])/g) : [])
@@ -53,13 +53,10 @@ function poolsOfScripts({ scripts = [], maps = [] }: ConfigurationDocument): Map
   )
 }
 
-const usages = new WeakMap<ConfigurationDocument, Usage>()
+/** Which sites share routes and pools. */
+export const usageOf = (revision: Revision): Usage => revision.index(findUsage)
 
-/** Which sites share routes and pools. Computed once for each document. */
-export function usageOf(stored: ConfigurationDocument): Usage {
-  const document = expandSites(stored)
-  const known = usages.get(document)
-  if (known !== undefined) return known
+function findUsage({ expanded: document }: Revision): Usage {
   const usage = { sites: new Map<string, RouteUsage[]>(), pools: new Map<string, Set<string>>() }
   const use = (pool: string, host: string): unknown =>
     usage.pools.set(pool, (usage.pools.get(pool) ?? new Set<string>()).add(host))
@@ -90,32 +87,31 @@ export function usageOf(stored: ConfigurationDocument): Usage {
   }
   usage.sites.delete(anyHost)
   for (const host of siteIndexOf(document.sites).byHost.keys()) if (!usage.sites.has(host)) usage.sites.set(host, [])
-  usages.set(document, usage)
   return usage
 }
 
 /** The hosts of the `sites` entries that list a host, and its aliases in routes. */
-export function namesOfSite(document: ConfigurationDocument, host: string): string[] {
+export function namesOfSite(document: ExpandedDocument, host: string): string[] {
   const { byHost } = siteIndexOf(document.sites)
   const listed = (byHost.get(host) ?? []).flatMap(({ hosts }) => hosts.map((name) => name.toLowerCase()))
-  return [...listed, ...aliasesOf(expandSites(document), host)]
+  return [...listed, ...aliasesOf(document, host)]
 }
 
 /** Where the holder of `grants` has a right: the named objects with their aliases, and the pools that only the named sites use. */
-export function scopeOf(grants: readonly GrantContent[], right: Right, document: ConfigurationDocument): Scope {
-  const usage = usageOf(document)
+export function scopeOf(grants: readonly GrantContent[], right: Right, revision: Revision): Scope {
+  const usage = usageOf(revision)
   const held = grants.filter(({ rights }) => rights.includes(right))
-  const sites = new Set(held.flatMap((grant) => grant.sites).flatMap((site) => namesOfSite(document, site)))
+  const sites = new Set(held.flatMap((grant) => grant.sites).flatMap((site) => namesOfSite(revision.expanded, site)))
   if (!poolRights.includes(right)) return { sites, pools: new Set() }
-  const own = poolsOfSites([...sites], document).filter((pool) => usage.pools.get(pool)!.isSubsetOf(sites))
+  const own = poolsOfSites([...sites], revision).filter((pool) => usage.pools.get(pool)!.isSubsetOf(sites))
   return { sites, pools: new Set([...held.flatMap((grant) => grant.pools), ...own]) }
 }
 
 /** The distinct pools that the routes of these sites name. */
-export function poolsOfSites(sites: readonly string[], document: ConfigurationDocument): string[] {
-  return [...new Set(sites.flatMap((site) => usageOf(document).sites.get(site) ?? []).flatMap(({ pools }) => pools))]
+export function poolsOfSites(sites: readonly string[], revision: Revision): string[] {
+  return [...new Set(sites.flatMap((site) => usageOf(revision).sites.get(site) ?? []).flatMap(({ pools }) => pools))]
 }
 
 /** The most specific site that covers a lowercase host, or else the host itself. */
-export const siteOfHost = (host: string, document: ConfigurationDocument): string =>
-  routeHostsCovering(host).find((name) => usageOf(document).sites.has(name)) ?? host
+export const siteOfHost = (host: string, revision: Revision): string =>
+  routeHostsCovering(host).find((name) => usageOf(revision).sites.has(name)) ?? host

@@ -2,7 +2,6 @@
 import { grantMessages } from '../../../messages/en/grants.ts'
 import type { Message } from '../../../messages/message.ts'
 import { withoutManaged } from '../../config/change/managed.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { poolNameOf, type ServerOwner } from '../../config/expansion/own-pools.ts'
 import { isLeaving, statesOf, withoutMarks } from '../../config/operational/states.ts'
 import type { ConfigurationDocument, Pool, Route } from '../../config/schema/document.ts'
@@ -17,6 +16,7 @@ import { same } from '../../config/values/same.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
 import { anyHost, hostsOfRoute, type Scope, scopeOf, usageOf } from './grant-scope.ts'
 import { foreignEntrance } from './unknown-hosts.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** What one difference needs: a right on a pool or on all hosts of a route. Without `right`, no grant allows it. */
 type Need = { readonly path: string } & (
@@ -30,21 +30,22 @@ const memberFields: ReadonlySet<string> = new Set(['state', 'disableAt', 'weight
 /** The cluster makes the marks itself. */
 const usersPart = (document: ConfigurationDocument): ConfigurationDocument => withoutManaged(withoutMarks(document))
 
-/** The first difference between two stored documents that `grants` do not allow; undefined if there is none. */
+/** The first difference between two revisions that `grants` do not allow; undefined if there is none. */
 export function ungrantedChange(
   grants: readonly GrantContent[],
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
 ): Message | undefined {
+  const [before, after] = [active.stored, draft.stored]
   const scopes: Partial<Record<Right, Scope>> = {}
   // A user's document may omit the managed objects. Validation keeps them unchanged.
   for (const need of [
-    ...documentNeeds(usersPart(before), usersPart(after), expandSites(before)),
+    ...documentNeeds(usersPart(before), usersPart(after), active),
     ...retiredServers(before, after),
   ]) {
     if (need.right === undefined) return grantMessages.notGrantable({ path: need.path })
     const { right, path } = need
-    const { sites, pools } = (scopes[right] ??= scopeOf(grants, right, before))
+    const { sites, pools } = (scopes[right] ??= scopeOf(grants, right, active))
     if ('pool' in need) {
       if (!pools.has(need.pool)) return grantMessages.notOnPool({ right, pool: need.pool })
       continue
@@ -54,7 +55,7 @@ export function ungrantedChange(
     if (site !== undefined) return grantMessages.notOnSite({ right, site })
   }
   for (const site of after.sites?.filter((one) => startsMaintenance(one, before)) ?? []) {
-    const entrance = foreignEntrance(after, hostsUnderSite(site, expandSites(before)))
+    const entrance = foreignEntrance(draft.effective, hostsUnderSite(site, active))
     if (entrance !== undefined) return grantMessages.closesOthers({ site: site.name, ...entrance })
   }
   return undefined
@@ -81,12 +82,8 @@ function startsMaintenance(site: SitePolicy, before: ConfigurationDocument): boo
   return old !== site && !new Set(closedPaths(site)).isSubsetOf(new Set(old && closedPaths(old)))
 }
 
-/** @param active the expanded form of `before` */
-function documentNeeds(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-  active: ConfigurationDocument,
-): Need[] {
+/** @param active the revision of `before` */
+function documentNeeds(before: ConfigurationDocument, after: ConfigurationDocument, active: Revision): Need[] {
   return changedKeys(before, after).flatMap((key) => {
     if (key === 'pools') return listNeeds(key, before.pools, after.pools, poolNeeds)
     if (key === 'sites') return siteNeeds(before.sites, after.sites, active)
@@ -105,7 +102,7 @@ function documentNeeds(
 function siteNeeds(
   before: readonly SiteEntry[] | undefined,
   after: readonly SiteEntry[] | undefined,
-  active: ConfigurationDocument,
+  active: Revision,
 ): Need[] {
   const split = (sites: readonly SiteEntry[] = [], others: readonly SiteEntry[] = []) => {
     const names = new Set(others.map(({ name }) => name))
@@ -115,7 +112,7 @@ function siteNeeds(
   // The names of an entry share their grants, so a new one must not join sites.
   const joinsSites = (site: SitePolicy): boolean => {
     const [first = '', ...others] = namesOf(site)
-    return !new Set(others).isSubsetOf(new Set(aliasesOf(active, first)))
+    return !new Set(others).isSubsetOf(new Set(aliasesOf(active.expanded, first)))
   }
   return [
     ...(next.single ?? []).filter(joinsSites).map(({ name }) => ({ path: `sites/${name}/hosts` })),
@@ -126,20 +123,14 @@ function siteNeeds(
   ]
 }
 
-const maintenanceNeed = (site: SitePolicy, active: ConfigurationDocument): Need => ({
+const maintenanceNeed = (site: SitePolicy, active: Revision): Need => ({
   path: `sites/${site.name}/maintenance`,
   right: 'maintenance',
   hosts: hostsUnderSite(site, active),
 })
 
 /** The needs of one changed field of a site. */
-function entryNeeds(
-  path: string,
-  key: string,
-  site: SiteEntry,
-  next: SiteEntry,
-  active: ConfigurationDocument,
-): Need[] {
+function entryNeeds(path: string, key: string, site: SiteEntry, next: SiteEntry, active: Revision): Need[] {
   const hosts = namesOf(site)
   const targetNeeds = (inner: string, field: string, old: ServerOwner, changed: ServerOwner): Need[] => {
     const pool = poolNameOf(site, old)
@@ -175,10 +166,10 @@ const isOnlyMaintenance = (site: SitePolicy): boolean =>
   same(Object.keys(site).sort(), ['hosts', 'maintenance', 'name'])
 
 /** Unlike a route, a wildcard site also applies to the names below it that have routes or sites of their own. */
-const hostsUnderSite = (site: SitePolicy, document: ConfigurationDocument): string[] =>
+const hostsUnderSite = (site: SitePolicy, active: Revision): string[] =>
   namesOf(site).flatMap((host) =>
     host.startsWith('*')
-      ? [host, ...[...usageOf(document).sites.keys()].filter((name) => routeHostCovers(host, name))]
+      ? [host, ...[...usageOf(active).sites.keys()].filter((name) => routeHostCovers(host, name))]
       : [host],
   )
 

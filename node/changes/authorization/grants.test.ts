@@ -5,6 +5,7 @@ import { validateDocument } from '../../config/validate.ts'
 import { allRights } from '../../state/accounts/grants.ts'
 import { authorize, authorizePurge } from './authorize.ts'
 import { hostsOfRoute, scopeOf, siteOfHost } from './grant-scope.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const split = (name) => [name, `${name}-next`].map((pool) => ({ pool, weight: 50 }))
 const poolNames = 'shop shop-next blog blog-next both both-next images default jobs mapped regex tcp'.split(' ')
@@ -56,7 +57,7 @@ const shift = (name) => (next) => route(next, name).pools[1].weight++
 function allows(edit, ...grants): boolean {
   const after = structuredClone(before)
   edit(after)
-  return authorize(viewer(...grants), before, after) === undefined
+  return authorize(viewer(...grants), revisionOf(before), revisionOf(after)) === undefined
 }
 
 for (const [title, needed, edit] of [
@@ -120,21 +121,21 @@ test('a shared route or pool needs all of its sites, or its own name', (t) => {
 })
 
 test('a viewer without grants is refused even an empty change', (t) => {
-  t.truthy(authorize({ role: 'viewer' }, before, before))
-  t.truthy(authorize(viewer(), before, before))
+  t.truthy(authorize({ role: 'viewer' }, revisionOf(before), revisionOf(before)))
+  t.truthy(authorize(viewer(), revisionOf(before), revisionOf(before)))
 })
 
 test('a scope has only existing sites, and pools only for the rights that apply to pools', (t) => {
   const grants = [grant({ sites: ['shop.test', 'gone.test', '*'] })]
   const sites = new Set(['shop.test'])
-  t.deepEqual(scopeOf(grants, 'members', before), { sites, pools: new Set(['jobs', 'shop', 'shop-next']) })
+  t.deepEqual(scopeOf(grants, 'members', revisionOf(before)), { sites, pools: new Set(['jobs', 'shop', 'shop-next']) })
   for (const right of ['canary', 'purge'] as const)
-    t.deepEqual(scopeOf(grants, right, before), { sites, pools: new Set() })
+    t.deepEqual(scopeOf(grants, right, revisionOf(before)), { sites, pools: new Set() })
 })
 
 test('a pool that another setting calls belongs to no site', (t) => {
   const called = { ...before, authProviders: { forward: [{ name: 'f', pool: 'shop' }] } }
-  t.false(scopeOf([grant()], 'members', called).pools.has('shop'))
+  t.false(scopeOf([grant()], 'members', revisionOf(called)).pools.has('shop'))
 })
 
 test('only HTTP routes belong to sites', (t) => {
@@ -143,7 +144,7 @@ test('only HTTP routes belong to sites', (t) => {
 })
 
 test('a purge needs the operator role, or the right on the site of every host', (t) => {
-  const mayPurge = (principal, hosts) => authorizePurge(principal, hosts, before) === undefined
+  const mayPurge = (principal, hosts) => authorizePurge(principal, hosts, revisionOf(before)) === undefined
   t.true(mayPurge({ role: 'operator' }, 'any'))
   t.true(mayPurge(viewer(grant({ rights: ['purge'] })), ['shop.test']))
   t.true(mayPurge(viewer(grant({ sites: ['*.blog.test'] })), ['a.blog.test']))
@@ -156,8 +157,8 @@ test('a purge needs the operator role, or the right on the site of every host', 
 test('a host belongs to its own site before a wildcard', (t) => {
   const routes = [['*.a.test'], ['own.a.test']].map((hosts) => ({ ...route(before, 'shop'), hosts }))
   const document = { ...before, listeners: [{ ...before.listeners[0], routes }] }
-  t.is(siteOfHost('own.a.test', document), 'own.a.test')
-  t.is(siteOfHost('other.a.test', document), '*.a.test')
+  t.is(siteOfHost('own.a.test', revisionOf(document)), 'own.a.test')
+  t.is(siteOfHost('other.a.test', revisionOf(document)), '*.a.test')
 })
 
 test("bug: a pool that another site's script can select is shared", (t) => {
@@ -169,7 +170,7 @@ test("bug: a pool that another site's script can select is shared", (t) => {
       sites: [{ name: 'blog', hosts: ['blog.test'], paths: [{ path: '/a' }] }],
     })
     ownerOf(document).scripts = ['s']
-    return scopeOf([grant()], 'members', document).pools.has('shop')
+    return scopeOf([grant()], 'members', revisionOf(document)).pools.has('shop')
   }
   const selects = "request.usePool('shop')"
   t.false(isOwn(selects))

@@ -2,7 +2,7 @@
 import { covers, hostsMayOverlap } from '../../config/overlap/overlap.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../config/schema/document.ts'
 import { isHostName } from '../../config/values/host-name.ts'
 import { same } from '../../config/values/same.ts'
 import { isWildcard } from '../../config/values/address.ts'
@@ -24,7 +24,7 @@ interface MonitorPath {
 const isLocal = (address: string): boolean => isWildcard(address) || /^(127\.|::1$|localhost$)/.test(address)
 
 /** The listeners that may get a connection. @param address undefined: any VIP */
-function listenersAt(address: string | undefined, wanted: number, document: ConfigurationDocument): Listener[] {
+function listenersAt(address: string | undefined, wanted: number, document: ExpandedDocument): Listener[] {
   const isOwn = address === undefined || isLocal(address) || document.vips.some((vip) => vip.address === address)
   return document.listeners.filter((listener) => {
     const { protocol, port, portEnd = port } = listener
@@ -52,25 +52,21 @@ function routingFor(
 }
 
 /** The sites whose filters can get requests for `hosts`. Empty `hosts`: any. */
-function sitesFor(
-  { name, protocol }: Listener,
-  hosts: readonly string[],
-  { sites }: ConfigurationDocument,
-): SitePolicy[] {
+function sitesFor({ name, protocol }: Listener, hosts: readonly string[], { sites }: ExpandedDocument): SitePolicy[] {
   if (sites === undefined || !protocol.startsWith('http')) return []
   if (hosts.length === 0) return sites.filter((site) => holdsOn(site, name))
   return hosts.flatMap((host) => siteIndexOf(sites).covering(host.replace(/\.$/, ''), name))
 }
 
 /** The quoted names in scripts, which may be those of pools and maps. */
-function namesInScripts(users: readonly Pick<Route, 'scripts'>[], { scripts = [] }: ConfigurationDocument): string[] {
+function namesInScripts(users: readonly Pick<Route, 'scripts'>[], { scripts = [] }: ExpandedDocument): string[] {
   const used = new Set(users.flatMap((user) => user.scripts ?? []))
   return scripts.flatMap(({ name, source }) =>
     used.has(name) ? (source.match(/(?<=['"`])[\w.-]+(?=['"`])/g) ?? []) : [],
   )
 }
 
-function pathOf(url: URL, own: Listener | undefined, field: string, document: ConfigurationDocument): MonitorPath {
+function pathOf(url: URL, own: Listener | undefined, field: string, document: ExpandedDocument): MonitorPath {
   const path: MonitorPath = { field, pools: new Set(), settings: new Map() }
   const visit = (listener: Listener, requested: readonly string[]): void => {
     const hosts = listener.rules?.some(setsHost) ? [] : requested
@@ -115,9 +111,9 @@ function pathOf(url: URL, own: Listener | undefined, field: string, document: Co
   return path
 }
 
-const known = new WeakMap<ConfigurationDocument, MonitorPath[]>()
+const known = new WeakMap<ExpandedDocument, MonitorPath[]>()
 
-function pathsOf(document: ConfigurationDocument): MonitorPath[] {
+function pathsOf(document: ExpandedDocument): MonitorPath[] {
   const paths =
     known.get(document) ??
     (document.monitors ?? []).flatMap(({ secrets, url, listener }, index) => {
@@ -130,7 +126,7 @@ function pathsOf(document: ConfigurationDocument): MonitorPath[] {
 }
 
 /** The pools whose members get a monitor's secrets. */
-export const monitoredPools = (document: ConfigurationDocument): Reference[] =>
+export const monitoredPools = (document: ExpandedDocument): Reference[] =>
   pathsOf(document).flatMap(({ pools, field }) => [...pools].map((name) => ({ name, field })))
 
 /** A submitted document may omit what a controller manages. */
@@ -140,7 +136,7 @@ function withManaged<Item extends { name: string; managedBy?: string }>(written:
 }
 
 /** The first object that changes on a path. Both documents must have the same monitors with secrets. */
-export function divertedMonitor(before: ConfigurationDocument, after: ConfigurationDocument): Reference | undefined {
+export function divertedMonitor(before: ExpandedDocument, after: ExpandedDocument): Reference | undefined {
   const old = pathsOf(before)
   if (old.length === 0) return undefined
   const whole = {

@@ -1,6 +1,6 @@
 /** What decides which requests reach a route. Pure. */
 import { hostsMayOverlap, mayOverlap } from '../../config/overlap/overlap.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Listener } from '../../config/schema/document.ts'
 import { mayReroute, retargets } from '../../config/schema/rule-parts.ts'
 
 export type Route = Listener['routes'][number]
@@ -23,11 +23,7 @@ export const mayRefuse = (denying: Route, route: Route): boolean =>
   mayIntercept(denying, route) || mayIntercept(route, denying)
 
 /** The maps with these `names` and those that variables in `settings` read, also through other maps. */
-export function mapsReadBy(
-  settings: unknown,
-  { maps = [] }: ConfigurationDocument,
-  names: readonly unknown[] = [],
-): Maps {
+export function mapsReadBy(settings: unknown, { maps = [] }: ExpandedDocument, names: readonly unknown[] = []): Maps {
   if (maps.length === 0) return []
   const readBy = (value: unknown): Maps => {
     const text = JSON.stringify(value ?? '')
@@ -41,13 +37,13 @@ export function mapsReadBy(
 /** Equal for two routes that take the same requests and pass them on with the same target. */
 export function selectionOf(
   { hosts, paths, match, rewrite, rules, passthrough }: Route,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
 ): unknown {
   return [hosts, paths, match, rewrite, rules, passthrough, mapsReadBy([match, rewrite, rules], document)]
 }
 
 /** Equal for two listeners whose rules bring the same requests to a route. A reroute skips the listener's rules. */
-export function rulesBeforeRouting({ rules = [], routes }: Listener, document: ConfigurationDocument): unknown {
+export function rulesBeforeRouting({ rules = [], routes }: Listener, document: ExpandedDocument): unknown {
   const rerouting = routes.filter((route) => mayReroute(route) && (rules.length > 0 || route.rules !== undefined))
   return [rules, mapsReadBy(rules, document), rerouting.map((route) => selectionOf(route, document))]
 }

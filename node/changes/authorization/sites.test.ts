@@ -2,6 +2,7 @@
 import test from 'ava'
 import { shopDocument, shopRoute, webListener } from '../../config/fixture/sites.ts'
 import { authorize } from './authorize.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const operator = { role: 'operator' } as const
 const holder = (site = 'shop.test', right = 'maintenance') => ({
@@ -9,7 +10,11 @@ const holder = (site = 'shop.test', right = 'maintenance') => ({
   grants: () => [{ rights: [right], sites: [site], pools: [] }],
 })
 const may = (principal, before, after, sections = {}, changes = {}): boolean =>
-  authorize(principal, shopDocument(before, sections), shopDocument(after, { ...sections, ...changes })) === undefined
+  authorize(
+    principal,
+    revisionOf(shopDocument(before, sections)),
+    revisionOf(shopDocument(after, { ...sections, ...changes })),
+  ) === undefined
 
 const library = { scripts: [{ name: 'check', source: 'export function onRequest() {}' }] }
 const scripted = { scripts: ['check'] }

@@ -1,7 +1,6 @@
 /** A site's maintenance also closes the unknown hosts that reach its servers. A grant must close no other servers. Pure. */
 import { atOnce } from '../../base/slices/steps.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { derivedGuardsOf, unknownHost, type DerivedGuard } from '../../config/sites/derived-guards.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { listenersOf, reachedRoutes, routesWithDefault } from '../../config/sites/reach.ts'
@@ -11,10 +10,9 @@ import { isEnabled } from '../../config/values/guards.ts'
 
 /** The first listener on which the maintenance of these names closes unknown hosts that get a server of another site. */
 export function foreignEntrance(
-  stored: ConfigurationDocument,
+  document: EffectiveDocument,
   hosts: readonly string[],
 ): { readonly listener: string; readonly server: string } | undefined {
-  const document = effectiveDocument(stored)
   const { byListener } = atOnce(derivedGuardsOf(document))
   const { byName } = siteIndexOf(document.sites)
   const isClosed = ({ owners, sites, refusesAll }: DerivedGuard): boolean =>
@@ -41,7 +39,7 @@ export function foreignEntrance(
 }
 
 /** A route for all hosts leads to a site's own servers only if no route names the site. */
-function serversOfHost(document: ConfigurationDocument, servers: RouteServers, host: string): string[] {
+function serversOfHost(document: EffectiveDocument, servers: RouteServers, host: string): string[] {
   const routes = listenersOf(document, host).flatMap((listener) => reachedRoutes(listener, host))
   const named = routes.filter(({ hosts }) => hosts.length > 0).flatMap((route) => servers.of(route, host))
   return named.length > 0 ? named : routes.flatMap((route) => servers.of(route, host))

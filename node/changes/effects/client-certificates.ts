@@ -1,14 +1,14 @@
 /** Reports the pools that a change gives a client certificate which their members will reject. For a new pool, it is a warning. */
 import { tlsMessages } from '../../../messages/en/tls.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { lacksClientAuth } from '../../traffic/certificates/client-usage.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 
 export function* unfitClientCertificates(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   store: Pick<ClusterState, 'certificate'>,
 ): Steps<Hazard[]> {
   const presented = new Map(before.pools.map(({ name, tls }) => [name, tls?.certificate]))

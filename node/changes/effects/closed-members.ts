@@ -7,8 +7,7 @@ import { reviewMessages } from '../../../messages/en/review.ts'
 import { messageAt } from '../../../messages/message.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { validateInput } from '../../config/typed.ts'
-import type { ConfigurationDocument, Member, Pool } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
+import type { Member, Pool } from '../../config/schema/document.ts'
 import { joinHostPort } from '../../config/values/address.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
@@ -16,6 +15,7 @@ import type { ProbeResult } from '../../traffic/health/probes.ts'
 import type { Hazard } from '../review/model/hazard.ts'
 import { listenerChanges } from './predecessors.ts'
 import { gainsOf, poolUsers, type Shift, trafficShifts } from './traffic-shifts.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 type Endpoint = Pick<Member, 'address' | 'port'>
 
@@ -37,13 +37,14 @@ const canProbe = ({ address, port }: Endpoint): boolean => port !== 0 && !isUnix
 
 /** `replayed`: the moves of traffic that a replay has found. `isPlan`: the change is only shown. */
 export async function closedMembers(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  activeRevision: Revision,
+  draft: Revision,
   replayed: readonly Shift[],
   live: ClusterOverview['pools'],
   prober: Prober,
   isPlan: boolean,
 ): Promise<Hazard[]> {
+  const [before, after] = [activeRevision.expanded, draft.expanded]
   const active = new Map(before.pools.map((pool) => [pool.name, pool]))
   const views = new Map(live.map((view) => [view.name, view]))
   const healthyIn = (pool: string): Endpoint[] => {
@@ -54,7 +55,7 @@ export async function closedMembers(
   }
   const shifts = [...replayed]
   if (after.pools.some(({ name }) => !active.has(name))) {
-    const [was, now] = [effectiveDocument(before), effectiveDocument(after)]
+    const [was, now] = [activeRevision.effective, draft.effective]
     shifts.push(...(await inSlices(trafficShifts(was, now, await inSlices(listenerChanges(was, now))))))
   }
   const formerPools = new Map<string, string[]>()
@@ -76,7 +77,7 @@ export async function closedMembers(
   const probes = moves.reduce((sum, { targets }) => sum + targets.length + 1, 0)
   if (probes === 0 || probes > maxProbes || (isPlan && !takePlanProbes(prober, probes))) return []
 
-  const users = await inSlices(poolUsers(after))
+  const users = await inSlices(poolUsers(draft.effective))
   const connect = ({ address, port }: Endpoint) => {
     const pool = plainPoolOf(address, port)
     return pool && prober.tryMember(pool, pool.members[0]!, timeoutMs)

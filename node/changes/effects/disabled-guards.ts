@@ -3,7 +3,7 @@ import { reviewMessages } from '../../../messages/en/review.ts'
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import { partsOfRoute, RouteSequence } from '../../config/overlap/route-sequence.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { guardNames, isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { formerRoutes, type ListenerChange, listenerChanges } from './predecessors.ts'
@@ -11,7 +11,7 @@ import { formerRoutes, type ListenerChange, listenerChanges } from './predecesso
 type Guards = Partial<Record<(typeof guardNames)[number], unknown>>
 type FormerOf = (route: Route) => Route | undefined
 
-export function* disabledGuards(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Hazard[]> {
+export function* disabledGuards(before: ExpandedDocument, after: ExpandedDocument): Steps<Hazard[]> {
   const hazards: Hazard[] = []
   for (const change of yield* listenerChanges(before, after)) {
     if (change.former === change.listener) continue

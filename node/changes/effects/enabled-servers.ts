@@ -2,7 +2,7 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Member, Pool } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Member, Pool } from '../../config/schema/document.ts'
 import { serverKey } from '../../config/schema/effective.ts'
 import { isDiscoveredName } from '../../config/values/host-name.ts'
 import type { MemberView } from '../../observe/schemas.ts'
@@ -28,8 +28,8 @@ const hazardOf = (object: string, field: string, message: Message): Hazard => ({
 })
 
 export function* enabledServers(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   live: readonly LivePool[],
 ): Steps<Hazard[]> {
   const withdrawn = new Set(after.servers?.map(({ address }) => serverKey(address)))

@@ -5,6 +5,7 @@ import { validateDocument } from '../../config/validate.ts'
 import { hazardsOf } from './hazards.ts'
 import { canServe } from './pool-availability.ts'
 import { uncoveredRoutes } from './uncovered-hosts.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const members = [{ name: 'a', address: '192.0.2.1', port: 80 }]
 const certificates: Record<string, string[]> = {
@@ -30,7 +31,7 @@ function documentOf(listener: object, sections: object = {}): ConfigurationDocum
 }
 
 const found = (before: ConfigurationDocument, after: ConfigurationDocument): string =>
-  atOnce(hazardsOf(before, after, facts))
+  atOnce(hazardsOf(revisionOf(before), revisionOf(after), facts))
     .map(({ isHard, object }) => `${isHard ? 'hard' : 'soft'} ${object}`)
     .join(', ')
 
@@ -223,7 +224,7 @@ test('one deny route is found among 5,000 routes, in steps whose number grows wi
     ...small,
     listeners: [{ ...small.listeners[0]!, routes: [...routes, ...more] }],
   })
-  const steps = hazardsOf(withRoutes(site!), withRoutes(site!, denial!), facts)
+  const steps = hazardsOf(revisionOf(withRoutes(site!)), revisionOf(withRoutes(site!, denial!)), facts)
   let [count, step] = [0, steps.next()]
   for (; step.done !== true; step = steps.next()) count++
   t.like(step.value, [{ object: 'web/deny', field: '/listeners/0/routes/5001' }])

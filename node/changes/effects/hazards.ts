@@ -1,17 +1,14 @@
 /** Runs the checks of routes, certificates and pools that every change gets. */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Hazard } from '../review/model/hazard.ts'
 import { downPools, outagesIn, type LivePool } from './pool-availability.ts'
 import { listenerChanges } from './predecessors.ts'
 import { pointerIn } from '../../config/change/objects.ts'
 import { disabledGuards } from './disabled-guards.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { shadowedRoutes } from './shadowed-routes.ts'
 import { trafficShifts, type Shift } from './traffic-shifts.ts'
 import { uncoveredHosts, type ValidNames } from './uncovered-hosts.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
-import { inStored } from '../../config/expansion/origins.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 interface ClusterFacts {
   readonly pools: readonly LivePool[]
@@ -27,14 +24,13 @@ export const unreadyKinds: ReadonlySet<Hazard['kind']> = new Set([
   'vip-without-interface',
 ])
 
-/** Without `facts`, it finds only what the documents show. */
+/** Without `facts`, it finds only what the documents show. The fields are those of the expanded draft. */
 export function* hazardsOf(
-  active: ConfigurationDocument,
-  stored: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
   facts: ClusterFacts = { pools: [], validNames: () => undefined, shifts: [] },
 ): Steps<Hazard[]> {
-  const draft = expandSites(stored)
-  const [before, after] = [effectiveDocument(active), effectiveDocument(draft)]
+  const [before, after] = [active.effective, draft.effective]
   const changes = yield* listenerChanges(before, after)
   const shifts = [...(yield* trafficShifts(before, after, changes)), ...facts.shifts]
   const hazards = [
@@ -42,8 +38,8 @@ export function* hazardsOf(
     ...(yield* uncoveredHosts(before, after, changes, facts.validNames)),
     ...(yield* downPools(before, after, shifts, facts.pools)),
   ]
-  return inStored(stored, [
-    ...(yield* disabledGuards(expandSites(active), draft)),
-    ...hazards.map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field!) })),
-  ])
+  return [
+    ...(yield* disabledGuards(active.expanded, draft.expanded)),
+    ...hazards.map((hazard) => ({ ...hazard, field: pointerIn(draft.expanded, after, hazard.field!) })),
+  ]
 }

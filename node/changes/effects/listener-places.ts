@@ -2,7 +2,7 @@
 import { about, clauses } from '../../../messages/en/common.ts'
 import { hostMessages } from '../../../messages/en/host.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import { placesOf, type Place } from '../../services/listener-checks/places.ts'
@@ -20,8 +20,8 @@ const fieldOf = (address: string, listener: Listener): string =>
   placeFieldsOf(listener)[placeNamesOf(listener).indexOf(address)] ?? 'address'
 
 export async function unreachableListeners(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   checks: Pick<ListenerChecks, 'survey'>,
 ): Promise<Hazard[]> {
   const known = new Set(placesOf(before).map(keyOf))
@@ -52,7 +52,7 @@ export async function unreachableListeners(
 }
 
 /** The VIPs of its IP version on which other listeners have all ports of a wildcard listener. */
-function hiddenOn(document: ConfigurationDocument, wildcard: Listener) {
+function hiddenOn(document: ExpandedDocument, wildcard: Listener) {
   const index = vipListeners(document)
   const vips = document.vips.filter(({ address }) => coversAddress(wildcardOf(wildcard)!, address))
   const hidden = vips.flatMap(({ name: vip, address }) => {
@@ -68,7 +68,7 @@ function hiddenOn(document: ConfigurationDocument, wildcard: Listener) {
 }
 
 /** Taking one of several VIPs from an existing wildcard listener is the usual way to make an exception. */
-export function* hiddenWildcards(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Hazard[]> {
+export function* hiddenWildcards(before: ExpandedDocument, after: ExpandedDocument): Steps<Hazard[]> {
   const isOpenWildcard = (one: Listener): boolean =>
     wildcardOf(one) !== undefined && one.protocol !== 'udp' && !isDisabled(one)
   const formers = new Map(before.listeners.filter(isOpenWildcard).map((one) => [`${wildcardOf(one)} ${one.port}`, one]))

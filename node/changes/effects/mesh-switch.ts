@@ -1,16 +1,12 @@
 /** Reports the pools that are empty while their Consul sources switch to sidecars. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { configuredNameOf } from '../../config/values/host-name.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import type { LivePool } from './pool-availability.ts'
 
-export function meshSwitches(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-  live: readonly LivePool[],
-): Hazard[] {
+export function meshSwitches(before: ExpandedDocument, after: ExpandedDocument, live: readonly LivePool[]): Hazard[] {
   const sources = new Map(entriesWith(before.pools, 'discover').map(([, { name, discover }]) => [name, discover]))
   const views = new Map(sources.size === 0 ? [] : live.map(({ name, members }) => [name, members]))
   const hazards: Hazard[] = []

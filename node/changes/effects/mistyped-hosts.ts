@@ -1,6 +1,6 @@
 /** Finds the guarded hosts that are very probably typing errors, which a default pool would hide. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { restricts } from '../../config/sites/derived-guards.ts'
 import { siteNames } from '../../config/sites/reach.ts'
@@ -21,7 +21,7 @@ const minWordLength = 4
 
 /** The hosts of `sites` that no route lists, and that no listener's certificate names exactly. */
 export function* unlistedHosts(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   counts: (site: SitePolicy, host: string) => boolean,
   namesIn: ValidNames,
 ): Steps<GuardedHost[]> {
@@ -42,7 +42,7 @@ export function* unlistedHosts(
 
 /** Those of `hosts` that have no clients, each with the similar host that is in use and has no guard. */
 export function* mistypedHosts(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   hosts: readonly GuardedHost[],
   { requests }: Sample,
 ): Steps<(GuardedHost & { readonly meant: string })[]> {

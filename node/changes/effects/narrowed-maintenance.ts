@@ -1,7 +1,8 @@
 /** Reports the hosts that leave an operator's maintenance although it continues, because its entry gets narrower. Pure. */
+import { asDeclared } from '../../config/expansion/expand.ts'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import { isOfSite, statesOf, type State } from '../../config/operational/states.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
 import { listenersOf } from '../../config/sites/reach.ts'
@@ -9,13 +10,12 @@ import { namesOf } from '../../config/sites/route-hosts.ts'
 import { same } from '../../config/values/same.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 
-const closedSites = (document: ConfigurationDocument): State[] =>
-  statesOf(document).filter((state) => isOfSite(state) && state.mark.state !== undefined)
+const closedSites = (document: ExpandedDocument): State[] =>
+  statesOf(asDeclared(document)).filter((state) => isOfSite(state) && state.mark.state !== undefined)
 
 const entryOf = ({ document, owner }: State): SitePolicy => document.sites![owner[1] as number]!
 
-/** Both documents are expanded. */
-export function narrowedMaintenance(before: ConfigurationDocument, after: ConfigurationDocument): Hazard[] {
+export function narrowedMaintenance(before: ExpandedDocument, after: ExpandedDocument): Hazard[] {
   const byStart = Map.groupBy(closedSites(after), ({ mark }) => mark.sinceEpochMs)
   const changed = closedSites(before).flatMap((state) => {
     const old = entryOf(state)

@@ -1,7 +1,7 @@
 /** Whether the pools of a draft can serve, judged by the present health of their members. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedDocument, Pool } from '../../config/schema/document.ts'
 import { configuredNameOf } from '../../config/values/host-name.ts'
 import { same } from '../../config/values/same.ts'
 import type { MemberView } from '../../observe/schemas.ts'
@@ -55,7 +55,7 @@ export function canServe(
 }
 
 /** Tests whether a pool of the active document serves nobody, because all its members are down. */
-export function outagesIn({ pools }: ConfigurationDocument, live: readonly LivePool[]): (pool: string) => boolean {
+export function outagesIn({ pools }: EffectiveDocument, live: readonly LivePool[]): (pool: string) => boolean {
   const verdicts = new Map<string, boolean>()
   return (name) =>
     verdicts.getOrInsertComputed(name, () => {
@@ -66,8 +66,8 @@ export function outagesIn({ pools }: ConfigurationDocument, live: readonly LiveP
 
 /** The pools without an available member that gain traffic which did not fail before. For a new site, it is a warning. */
 export function* downPools(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   shifts: readonly Shift[],
   live: readonly LivePool[],
 ): Steps<Hazard[]> {

@@ -1,6 +1,6 @@
 /** Pairs the listeners and routes of a draft with their earlier versions, also after a rename. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
 
@@ -12,10 +12,10 @@ export interface ListenerChange {
   readonly field: string
 }
 
-const endpointsOf = (listener: Listener, document: ConfigurationDocument): string[] =>
+const endpointsOf = (listener: Listener, document: ExpandedDocument): string[] =>
   addressesOf(listener, document).map((address) => `${address} ${listener.port} ${listener.protocol}`)
 
-export function listenerChanges(before: ConfigurationDocument, after: ConfigurationDocument): Steps<ListenerChange[]> {
+export function listenerChanges(before: ExpandedDocument, after: ExpandedDocument): Steps<ListenerChange[]> {
   const known = new Map<string, Listener>()
   for (const listener of before.listeners)
     for (const key of [listener.name, ...endpointsOf(listener, before)]) known.set(key, listener)

@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { effectsOf } from '../review/connections.ts'
 import { riskySettings } from './risky-settings.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const members = [{ name: 'a', address: '192.0.2.1', port: 123 }]
 
@@ -19,7 +20,7 @@ function documentOf(listener: object, sections: object = {}): ConfigurationDocum
 }
 
 function found(before: ConfigurationDocument, after: ConfigurationDocument): string {
-  return atOnce(riskySettings(before, after))
+  return atOnce(riskySettings(revisionOf(before), revisionOf(after)))
     .map(({ isHard, message, field }) => `${isHard ? 'hard ' : ''}${message.code.replace('review.', '')} ${field}`)
     .join()
 }

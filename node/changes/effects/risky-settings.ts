@@ -3,13 +3,13 @@ import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { pointerIn } from '../../config/change/objects.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
+import type { EffectiveDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import type { Hazard } from '../review/model/hazard.ts'
 import { formerRoutes, type ListenerChange, listenerChanges } from './predecessors.ts'
 import { placesOf } from '../../config/values/listener-address.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 const risk = (object: string, field: string, message: Message): Hazard => ({
   kind: 'risky-setting',
@@ -22,14 +22,16 @@ const risk = (object: string, field: string, message: Message): Hazard => ({
 /** These must leave room for the other effects of a change. */
 const maxRisks = 20
 
-export function* riskySettings(active: ConfigurationDocument, draft: ConfigurationDocument): Steps<Hazard[]> {
-  const [before, after] = [effectiveDocument(active), effectiveDocument(draft)]
+export function* riskySettings(active: Revision, draft: Revision): Steps<Hazard[]> {
+  const [before, after] = [active.effective, draft.effective]
   const hazards = [...changedAuthorities(before, after)]
   for (const change of yield* listenerChanges(before, after)) {
     if (change.listener === change.former) continue
     hazards.push(...forgeableAddresses(change), ...(yield* riskyRoutes(change, after)))
   }
-  return hazards.slice(0, maxRisks).map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field!) }))
+  return hazards
+    .slice(0, maxRisks)
+    .map((hazard) => ({ ...hazard, field: pointerIn(draft.expanded, after, hazard.field!) }))
 }
 
 const isLocal = (listener: Listener): boolean =>
@@ -66,7 +68,7 @@ function mirrorsWrites(route: Route | undefined): boolean {
   return route?.mirror !== undefined && (methods.length === 0 || methods.some((one) => !safeMethods.has(one)))
 }
 
-function* riskyRoutes(change: ListenerChange, { sites = [] }: ConfigurationDocument): Steps<Hazard[]> {
+function* riskyRoutes(change: ListenerChange, { sites = [] }: EffectiveDocument): Steps<Hazard[]> {
   const { listener, former, field } = change
   const { name, routes } = listener
   const hazards: Hazard[] = []
@@ -97,7 +99,7 @@ function* riskyRoutes(change: ListenerChange, { sites = [] }: ConfigurationDocum
 /** Public CAs have this word in the host name of their test directory, whose certificates no client trusts. */
 const isStaging = (directory: string): boolean => /^https:\/\/[^/]*staging/i.test(directory)
 
-function directoriesOf({ acme }: ConfigurationDocument): Map<string, string | undefined> {
+function directoriesOf({ acme }: EffectiveDocument): Map<string, string | undefined> {
   const { accounts = [], certificates = [] } = acme ?? {}
   return new Map(
     certificates.map(({ name, account = accounts[0]?.name }) => [
@@ -108,7 +110,7 @@ function directoriesOf({ acme }: ConfigurationDocument): Map<string, string | un
 }
 
 /** A certificate is ordered again as soon as its ACME directory changes. */
-function changedAuthorities(before: ConfigurationDocument, after: ConfigurationDocument): Hazard[] {
+function changedAuthorities(before: EffectiveDocument, after: EffectiveDocument): Hazard[] {
   if (before.acme === undefined || same(before.acme, after.acme)) return []
   const old = directoriesOf(before)
   const used = new Set(after.listeners.flatMap(({ tls }) => tls?.certificates ?? []))

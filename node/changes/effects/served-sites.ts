@@ -1,7 +1,7 @@
 /** The sites that a document serves, as an operator counts them, and whether a file removes most of them. Pure. */
 import { writersMessages } from '../../../messages/en/writers.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { routesWithDefault } from '../../config/sites/reach.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
 import { RouteServers } from '../../config/sites/route-servers.ts'
@@ -20,7 +20,7 @@ interface ServedSite {
 }
 
 /** Returns a function that gives the servers of a route. The name of a pool counts only if it lists no member. */
-export function serversIn(document: ConfigurationDocument): (route: Route) => readonly string[] {
+export function serversIn(document: ExpandedDocument): (route: Route) => readonly string[] {
   const servers = new RouteServers(document)
   return (route) => {
     const all = servers.ofAllHosts(route)
@@ -29,11 +29,11 @@ export function serversIn(document: ConfigurationDocument): (route: Route) => re
   }
 }
 
-export const endpointsOf = (listener: Listener, document: ConfigurationDocument): string[] =>
+export const endpointsOf = (listener: Listener, document: ExpandedDocument): string[] =>
   addressesOf(listener, document).map((address) => `${address} ${listener.port} ${listener.protocol === 'udp'}`)
 
 /** Those of controllers are left out, because no user's change removes them. */
-function* servedSites(document: ConfigurationDocument): Steps<ServedSite[]> {
+function* servedSites(document: ExpandedDocument): Steps<ServedSite[]> {
   const serversOf = serversIn(document)
   const sites = new Map<string, ServedSite>()
   for (const listener of document.listeners.filter(({ managedBy }) => managedBy === undefined))
@@ -62,7 +62,7 @@ const allOf = (sites: readonly ServedSite[], part: 'places' | 'servers'): Set<st
  * Reports a complete file that looks like a part: it removes most sites, or the only one for something else. A site
  * stays if its host or port does, or if its servers get another one.
  */
-export function* removedSites(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Hazard[]> {
+export function* removedSites(before: ExpandedDocument, after: ExpandedDocument): Steps<Hazard[]> {
   const [old, next] = [yield* servedSites(before), yield* servedSites(after)]
   const [oldPlaces, places] = [allOf(old, 'places'), allOf(next, 'places')]
   yield

@@ -1,18 +1,20 @@
 /** Restates a document's `servers` as the states and overrides of members, which the checks of pools understand. Pure. */
 import { withServerStates } from '../../config/schema/effective.ts'
-import type { ConfigurationDocument, Member } from '../../config/schema/document.ts'
+import type { Member } from '../../config/schema/document.ts'
 import { configuredNameOf, isDiscoveredName } from '../../config/values/host-name.ts'
 import type { PoolView } from '../../observe/schemas.ts'
 import type { DiscoveryResults } from '../../state/discovery.ts'
 import { serverStatesOf } from '../../traffic/discovery/server-states.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export function withServerOverrides(
-  document: ConfigurationDocument,
+  revision: Revision,
   results: DiscoveryResults,
   live: readonly PoolView[],
-): ConfigurationDocument {
+): Revision {
+  const document = revision.expanded
   const states = serverStatesOf(document, results)
-  if (states.size === 0) return document
+  if (states.size === 0) return revision
   const views = new Map(live.map(({ name, members }) => [name, members]))
   const pools = withServerStates(document, states).pools.map((pool) => {
     const found = (views.get(pool.name) ?? []).filter(
@@ -27,5 +29,5 @@ export function withServerOverrides(
     })
     return { ...pool, members: pool.members.map(withOverrides), discover: (pool.discover ?? []).map(withOverrides) }
   })
-  return { ...document, pools }
+  return revision.withExpanded({ ...document, pools })
 }

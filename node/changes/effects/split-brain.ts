@@ -1,13 +1,13 @@
 /** Finds the changes after which two nodes may serve an active-passive VIP. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 
 /** None is hard: an unreachable node is usually off, and a pair's operator has chosen the risk. */
 export function splitBrainRisks(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   { nodes }: Pick<ClusterOverview, 'nodes'>,
 ): Hazard[] {
   const hazards: Hazard[] = []

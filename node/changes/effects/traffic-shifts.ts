@@ -1,7 +1,13 @@
 /** Finds where a change sends traffic to other pools: in routes, default pools and pool maps. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import { mappedPools } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type {
+  ConfigurationDocument,
+  EffectiveDocument,
+  ExpandedDocument,
+  Listener,
+  Route,
+} from '../../config/schema/document.ts'
 import { isServing } from '../../config/schema/maintenance.ts'
 import { reachedRoutes } from '../../config/sites/reach.ts'
 import { isUnconditional, namesOf } from '../../config/sites/route-hosts.ts'
@@ -46,8 +52,8 @@ function wasServed(route: Route | undefined, former: Listener | undefined): bool
 }
 
 export function* trafficShifts(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   changes: readonly ListenerChange[],
 ): Steps<Shift[]> {
   const shifts: Shift[] = []
@@ -78,7 +84,7 @@ export function* trafficShifts(
 type PoolMap = NonNullable<ConfigurationDocument['maps']>[number]
 type Move = readonly [from: string | undefined, to: string | undefined]
 
-const mapOf = ({ maps }: ConfigurationDocument, route: Route | undefined): PoolMap | undefined =>
+const mapOf = ({ maps }: ExpandedDocument, route: Route | undefined): PoolMap | undefined =>
   maps?.find(({ name }) => name === route?.poolMap)
 
 const keyOf = ({ exact, prefix, suffix, regex, network }: PoolMap['entries'][number]): string =>
@@ -100,7 +106,7 @@ function* movesInMap(old: PoolMap | undefined, map: PoolMap | undefined, oldPool
 }
 
 /** For each pool that listeners send traffic to, the number of routes, default pools and maps that do. */
-export function* poolUsers({ listeners, maps = [] }: ConfigurationDocument): Steps<Map<string, number>> {
+export function* poolUsers({ listeners, maps = [] }: EffectiveDocument): Steps<Map<string, number>> {
   const users = new Map<string, number>()
   const count = (pools: Iterable<string>): void => {
     for (const pool of pools) users.set(pool, (users.get(pool) ?? 0) + 1)

@@ -4,7 +4,7 @@ import { isIP } from 'node:net'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { summariesOf, type CertificateSummary } from '../../base/x509/summary.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isServing } from '../../config/schema/maintenance.ts'
 import { reachedRoutes } from '../../config/sites/reach.ts'
 import { isDenyRoute } from '../../config/values/guards.ts'
@@ -46,8 +46,8 @@ export function validNamesIn(store: Pick<ClusterState, 'certificate'>, epochMs: 
 }
 
 export function* uncoveredHosts(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   changes: readonly ListenerChange[],
   validNames: ValidNames,
 ): Steps<Hazard[]> {
@@ -102,8 +102,8 @@ function losesClients(host: string, changes: readonly ListenerChange[]): boolean
 
 /** The routes, as `listener/route`, that have one of the `uncoveredHosts`. */
 export function* uncoveredRoutes(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: EffectiveDocument,
+  after: EffectiveDocument,
   validNames: ValidNames,
 ): Steps<Set<string>> {
   const hazards = yield* uncoveredHosts(before, after, yield* listenerChanges(before, after), validNames)
@@ -132,7 +132,7 @@ function faultOf(
   return lacks(now) && (old === undefined || !lacks(old)) ? reviewMessages.noCertificate : undefined
 }
 
-const ordersOf = ({ acme }: ConfigurationDocument): Map<string, readonly string[]> =>
+const ordersOf = ({ acme }: ExpandedDocument): Map<string, readonly string[]> =>
   new Map(acme?.certificates.map(({ name, hosts }) => [name, hosts]))
 
 /** Compares all that `coverageOf` reads of a listener. */

@@ -2,7 +2,7 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
 import { inSlices } from '../../base/slices/slices.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../config/schema/document.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { restricts } from '../../config/sites/derived-guards.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
@@ -18,8 +18,8 @@ import type { ValidNames } from './uncovered-hosts.ts'
  * @param readSample undefined: the caller may not see requests, without which a real name can look mistyped
  */
 export async function unusedPolicies(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   validNames: ValidNames,
   readSample: (() => Promise<Sample>) | undefined,
 ): Promise<Hazard[]> {

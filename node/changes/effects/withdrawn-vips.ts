@@ -1,7 +1,7 @@
 /** Finds the active-active VIPs whose clients would suffer because a node is drained or loses its routers. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import { channels } from '../../../vip/bgp/bird-config.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument, ExpandedDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
 import { withdrawalWarning } from '../../observe/takeover/announcers.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
@@ -20,8 +20,8 @@ function routersOf(bgp: Bgp, id: string, family: 4 | 6): string[] {
 
 /** A BGP session that the change adds has not been tried, and counts as working. */
 export function withdrawnVips(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: EffectiveDocument,
   { nodes, vips }: Pick<ClusterOverview, 'nodes' | 'vips'>,
 ): Hazard[] {
   if (before.bgp === undefined) return []

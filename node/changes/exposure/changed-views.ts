@@ -1,6 +1,6 @@
 /** Finds the names and listeners whose guards or servers a change may affect. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { mayReroute } from '../../config/schema/rule-parts.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { partsOf } from '../../config/sites/policy.ts'
@@ -33,7 +33,7 @@ const manyRoutes = 100
 const poolsPerStep = 256
 
 /** Whether a change leaves alone all that decides about guards and servers, as a new weight or a drain does. */
-export function keepsExposure(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
+export function keepsExposure(before: ExpandedDocument, after: ExpandedDocument): boolean {
   const keeps = (a: readonly object[] = [], b: readonly object[] = []): boolean =>
     a === b || (a.length === b.length && a.every((item, at) => item === b[at]))
   return (
@@ -133,7 +133,7 @@ const usesAny = (user: ListUser, lists: ReadonlySet<string>): boolean =>
   lists.size > 0 && listsOf(user).some((name) => lists.has(name))
 
 /** The pools that come or go, or that gain or lose a server of another pool. Other servers lead to no other content. */
-function* changedPools(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Set<string>> {
+function* changedPools(before: ExpandedDocument, after: ExpandedDocument): Steps<Set<string>> {
   const names = new Set<string>()
   const poolByServer = new Map<string, string>()
   const changed = yield* changedItems(before.pools, after.pools)
@@ -181,7 +181,7 @@ function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<strin
   return byListener
 }
 
-function changesRules(former: Listener, { rules, routes }: Listener, { maps }: ConfigurationDocument): boolean {
+function changesRules(former: Listener, { rules, routes }: Listener, { maps }: ExpandedDocument): boolean {
   return (
     !same(former.rules, rules) &&
     !same(withoutUnreadHeaders(former.rules, maps, routes), withoutUnreadHeaders(rules, maps, routes))

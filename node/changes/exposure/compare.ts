@@ -2,7 +2,6 @@
 import { exposureMessages } from '../../../messages/en/exposure.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { setsOf } from '../../traffic/proxy/guards/address-lists.ts'
 import { visitChangedViews } from './changed-views.ts'
@@ -11,6 +10,7 @@ import { Model } from './model.ts'
 import { describeGuard, exampleOf, placeOf, urlOf } from './texts.ts'
 import type { View } from './view.ts'
 import { samplesFor } from './samples.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 interface Difference {
   /** Empty: unknown hosts. */
@@ -31,7 +31,7 @@ interface GuardComparison {
 }
 
 /** It covers the listeners that both documents have. */
-export function* compareGuards(active: ConfigurationDocument, draft: ConfigurationDocument): Steps<GuardComparison> {
+export function* compareGuards(active: Revision, draft: Revision): Steps<GuardComparison> {
   const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
   const [opened, closed] = [new Map<string, Difference>(), new Map<string, Difference>()]
   let isComplete = true

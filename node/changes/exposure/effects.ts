@@ -2,7 +2,7 @@
 import { exposureMessages } from '../../../messages/en/exposure.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { effectiveListener, isDisabled } from '../../config/schema/effective.ts'
 import type { Rule } from '../../config/schema/rule.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
@@ -22,8 +22,7 @@ import { clientConditionsOf, hasGuards, isServed, type Trace, type View } from '
 import { leadsToOtherPaths, lossesByRewrites } from './rewritten-paths.ts'
 import { namesOfSite, samplesFor } from './samples.ts'
 import { WaysAround } from './ways-around.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
-import { inStored } from '../../config/expansion/origins.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
 
@@ -40,11 +39,12 @@ type Attempt = (steps: Steps) => Steps
 
 /**
  * Never throws: a fault here must not block the change that ends an outage. The other names are still checked.
+ * The fields are those of the expanded draft.
  * @param reported the hazards of the other checks, which are not repeated
  */
 export function* exposureHazards(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: Revision,
+  draft: Revision,
   reported: readonly Hazard[],
   warn?: (text: string) => void,
 ): Steps<Hazard[]> {
@@ -65,44 +65,41 @@ export function* exposureHazards(
       return undefined
     }
   }
-  const hazards = yield* attempt(assessAllListeners(expandSites(active), expandSites(draft), reported, attempt))
-  return [...inStored(draft, hazards ?? []), ...gaps]
+  const hazards = yield* attempt(assessAllListeners(active, draft, reported, attempt))
+  return [...(hazards ?? []), ...gaps]
 }
 
 function* assessAllListeners(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  before: Revision,
+  after: Revision,
   reported: readonly Hazard[],
   attempt: Attempt,
 ): Steps<Hazard[]> {
+  const [active, draft] = [before.expanded, after.expanded]
   if (keepsExposure(active, draft) || !(hasGuards(active) || hasGuards(draft) || draft.sites !== undefined)) return []
-  const hazards = yield* assess(active, draft, reported, attempt)
+  const hazards = yield* assess(before, after, reported, attempt)
   // The change that enables a listener cannot show what it lost while it was disabled.
   const disabled = new Set([...active.listeners, ...draft.listeners].filter(isDisabled).map(({ name }) => name))
-  const disabledOf = ({ listeners }: ConfigurationDocument): unknown =>
+  const disabledOf = ({ listeners }: ExpandedDocument): unknown =>
     listeners.filter(({ name }) => disabled.has(name)).map(effectiveListener)
   if (same(disabledOf(active), disabledOf(draft))) return hazards
-  const inverted = (document: ConfigurationDocument): ConfigurationDocument => ({
-    ...document,
-    listeners: document.listeners.map((one) => ({
-      ...one,
-      enabled: disabled.has(one.name),
-      routes: one.routes.map((route) => ({ ...route, enabled: true })),
-    })),
-  })
-  const dormant = yield* assess(inverted(active), inverted(draft), reported, attempt)
+  const inverted = (revision: Revision): Revision =>
+    revision.withExpanded({
+      ...revision.expanded,
+      listeners: revision.expanded.listeners.map((one) => ({
+        ...one,
+        enabled: disabled.has(one.name),
+        routes: one.routes.map((route) => ({ ...route, enabled: true })),
+      })),
+    })
+  const dormant = yield* assess(inverted(before), inverted(after), reported, attempt)
   return [
     ...hazards,
     ...dormant.filter(({ kind, isHard }) => kind === 'guard-removed' || (kind === 'not-assessed' && isHard)),
   ]
 }
 
-function* assess(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
-  reported: readonly Hazard[],
-  attempt: Attempt,
-): Steps<Hazard[]> {
+function* assess(active: Revision, draft: Revision, reported: readonly Hazard[], attempt: Attempt): Steps<Hazard[]> {
   const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
   const assessment = new Assessment(before, after, reported)
   yield* visitChangedViews(before, after, (change) => attempt(assessment.visit(change)))

@@ -10,6 +10,7 @@ import { exposureHazards } from './effects.ts'
 import { surveyOf, type Survey } from './findings.ts'
 import { tableOf } from './table.ts'
 import { View } from './view.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const allow = (...allowSources: string[]) => ({ access: { allowSources } })
 const office = allow('10.0.0.0/8')
@@ -49,7 +50,9 @@ function documentOf({ listeners, ...more }: any) {
 
 function effects(before: object, after: object): string {
   const [active, draft] = [documentOf(before), documentOf(after)]
-  return atOnce(exposureHazards(active, draft, atOnce(hazardsOf(active, draft))))
+  return atOnce(
+    exposureHazards(revisionOf(active), revisionOf(draft), atOnce(hazardsOf(revisionOf(active), revisionOf(draft)))),
+  )
     .map(({ kind, isHard, message }) => `${kind}${isHard ? '!' : ''} ${message.params['urls'] ?? ''}`.trim())
     .join('; ')
 }
@@ -395,7 +398,8 @@ test('a route in front for one method, header or path is hard, and header values
 })
 
 test('a long list is not checked only where it can combine with another list', (t) => {
-  const gapsOf = (input: object) => atOnce(tableOf(atOnce(surveyOf(documentOf(listed(input, long)))))).notChecked
+  const gapsOf = (input: object) =>
+    atOnce(tableOf(atOnce(surveyOf(revisionOf(documentOf(listed(input, long))))))).notChecked
   t.like(gapsOf(route(office, { allow: ['list'] })), [{ message: { code: 'exposure.uncheckedSize' } }])
   t.deepEqual(gapsOf(route({}, { allow: ['list'] })), [])
   t.deepEqual(gapsOf(route(office, { deny: ['list'] })), [])
@@ -408,7 +412,7 @@ test('an exception for one name is logged and hard, and the other names are chec
     throw new Error('broken')
   })
   const log: string[] = []
-  const hazards = atOnce(exposureHazards(active, draft, [], (text) => log.push(text)))
+  const hazards = atOnce(exposureHazards(revisionOf(active), revisionOf(draft), [], (text) => log.push(text)))
   trace.restore()
   t.like(hazards, [{ kind: 'guard-removed' }, { kind: 'not-assessed', isHard: true }, undefined])
   t.regex(log.join(), /broken/)
@@ -444,8 +448,8 @@ test('many names on a common service hide no way to a restricted site, and no un
   const [shared, www] = [[...crowd, { ...blog, ...auth }], { ...blog, name: 'www', hosts: ['www.blog.test'] }]
   const [before, after] = [web(shared), web([...shared, www])]
   t.is(effects(before, after), 'guard-bypassed! http://www.blog.test/')
-  const unguarded = atOnce(surveyOf(documentOf(web([...crowd, blog, www]))))
-  t.like(waysOf(atOnce(surveyOf(documentOf(after), unguarded))), [{ url: 'http://www.blog.test/' }])
+  const unguarded = atOnce(surveyOf(revisionOf(documentOf(web([...crowd, blog, www])))))
+  t.like(waysOf(atOnce(surveyOf(revisionOf(documentOf(after)), unguarded))), [{ url: 'http://www.blog.test/' }])
 })
 
 test('the work after a change of an access list grows with the sites, also if they share their servers', (t) => {
@@ -459,7 +463,8 @@ test('the work after a change of an access list grows with the sites, also if th
         listeners: web(names.map((name) => ({ name, hosts: [`${name}.test`], pool: name }))).listeners,
         sites: names.map((name) => ({ name, hosts: [`${name}.test`], paths })),
       })
-    return [...surveyOf(withList('10.0.0.0/9'), atOnce(surveyOf(withList('10.0.0.0/8'))))].length
+    return [...surveyOf(revisionOf(withList('10.0.0.0/9')), atOnce(surveyOf(revisionOf(withList('10.0.0.0/8')))))]
+      .length
   }
   t.true(stepsAt(400) < 5 * stepsAt(100))
 })
@@ -491,7 +496,7 @@ const adopted = policy({ paths }, beside(withDefault, { routes: [shop] }))
 
 test('capitals, the IP address and another port are ways around a route’s guard, but not around a site’s', (t) => {
   const urlsOf = (input: object) =>
-    waysOf(atOnce(surveyOf(documentOf(input))))
+    waysOf(atOnce(surveyOf(revisionOf(documentOf(input)))))
       .map(({ url }) => url)
       .sort()
   t.deepEqual(urlsOf(leaky), ['http://127.0.0.1/admin', 'http://shop.test/ADMIN', 'http://shop.test:81/admin'])
@@ -500,7 +505,7 @@ test('capitals, the IP address and another port are ways around a route’s guar
 
 test('bug: a redirect to the trailing slash hides that capitals avoid the guard below it', (t) => {
   const slash = { ...site, name: 'slash', match: { pathsExact: ['/admin'] }, redirect: { path: '/admin/' } }
-  const survey = atOnce(surveyOf(documentOf(web([slash, { ...admin, ...from('10.0.0.0/8') }, deny, shop]))))
+  const survey = atOnce(surveyOf(revisionOf(documentOf(web([slash, { ...admin, ...from('10.0.0.0/8') }, deny, shop])))))
   t.like(waysOf(survey), [{ url: 'http://shop.test/ADMIN/haechi-probe' }, undefined])
 })
 
@@ -517,7 +522,7 @@ test('bug: the loss of a refused method hides a way around the maintenance of an
   const routes = [noTrace, shop, { name: 'copy', hosts: ['copy.test'], pool: 'copy' }, blog]
   const withFirst = (...first: object[]) => policy({ maintenance: {} }, beside(web([...first, ...routes]), { routes }))
   const draft = withFirst({ name: 'common', paths: ['/admin'], pool: 'copy' })
-  const texts = atOnce(exposureHazards(documentOf(withFirst()), documentOf(draft), [])).map(
+  const texts = atOnce(exposureHazards(revisionOf(documentOf(withFirst())), revisionOf(documentOf(draft)), [])).map(
     ({ message }) => message.text,
   )
   t.regex(texts.join('\n'), /blog.test\/admin.* around the maintenance/)
@@ -527,7 +532,9 @@ test('bug: a guard that comes after a mount has a way around it, on whichever na
   const mounted = web([mount, shop, blog])
   const urlsWith = (host: string, settings: object, base: object = mounted) => {
     const document = documentOf(policy({ hosts: [host], ...settings }, base))
-    return waysOf(atOnce(surveyOf(document, atOnce(surveyOf(documentOf(base)))))).map(({ url }) => url)
+    return waysOf(atOnce(surveyOf(revisionOf(document), atOnce(surveyOf(revisionOf(documentOf(base))))))).map(
+      ({ url }) => url,
+    )
   }
   t.deepEqual(urlsWith('shop.test', { paths }), ['http://blog.test/shop/admin'])
   t.deepEqual(urlsWith('blog.test', { paths: [{ path: '/shop/admin', ...office }] }), ['http://shop.test/admin'])
@@ -545,13 +552,14 @@ test('findings that follow each change equal those of a full search', (t) => {
   let survey: Survey | undefined
   for (const [title, [before, after]] of Object.entries(cases).filter(([name]) => !name.includes('many')))
     for (const document of [before, after].map(documentOf)) {
-      survey = atOnce(surveyOf(document, survey))
-      t.deepEqual(waysOf(survey), waysOf(atOnce(surveyOf(document))), title)
+      survey = atOnce(surveyOf(revisionOf(document), survey))
+      t.deepEqual(waysOf(survey), waysOf(atOnce(surveyOf(revisionOf(document)))), title)
     }
 })
 
 test('a comparison tells closed ways around a guard from other closed requests, and from opened ones', (t) => {
-  const compare = (before: object, after: object) => atOnce(compareGuards(documentOf(before), documentOf(after)))
+  const compare = (before: object, after: object) =>
+    atOnce(compareGuards(revisionOf(documentOf(before)), revisionOf(documentOf(after))))
   const { opened, closed } = compare(leaky, adopted)
   t.deepEqual([opened, closed.map(({ isWayAround }) => isWayAround)], [[], [true, true, true]])
   t.like(compare(web([{ ...admin, ...office }, shop]), policy(office)).closed, [
@@ -568,7 +576,7 @@ test('the table has a row wherever the guards differ, and lists patterns as not 
     respond: { status: 403 },
   }
   const input = policy({ paths: [{ path: '/staff', ...auth }] }, web([pattern, deny, shop, blog], { pool: 'shop' }))
-  const { rows, notChecked } = atOnce(tableOf(atOnce(surveyOf(documentOf(input))), 'shop.test'))
+  const { rows, notChecked } = atOnce(tableOf(atOnce(surveyOf(revisionOf(documentOf(input)))), 'shop.test'))
   t.deepEqual(
     rows.map(({ host, path, audience }) => `${host}${path} ${audience}`),
     [
@@ -588,7 +596,7 @@ test('the table has a row wherever the guards differ, and lists patterns as not 
 test('each refused path of the table has a row for the addresses that may open it', (t) => {
   const both = { paths: ['/a', '/b'] }
   const input = web([{ ...admin, ...both, ...from('10.0.0.1') }, { ...deny, ...both }, shop])
-  const { rows } = atOnce(tableOf(atOnce(surveyOf(documentOf(input)))))
+  const { rows } = atOnce(tableOf(atOnce(surveyOf(revisionOf(documentOf(input))))))
   t.like(
     rows.filter(({ condition }) => condition === '10.0.0.1'),
     [{ path: '/a' }, { path: '/b' }],
@@ -611,7 +619,7 @@ test('a stored copy for unknown hosts that lacks the stricter guard of its sourc
       ],
       { pool: 'shop' },
     )
-  const ways = (document: object) => [...atOnce(surveyOf(documentOf(document))).ways.values()].flat()
+  const ways = (document: object) => [...atOnce(surveyOf(revisionOf(documentOf(document)))).ways.values()].flat()
   t.deepEqual(ways(guarded(wider, wider)), [])
   for (const stricter of [office, { ...wider, ...auth }])
     t.like(ways(guarded(stricter, wider)), {

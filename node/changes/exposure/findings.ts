@@ -2,7 +2,7 @@
 import { exposureMessages } from '../../../messages/en/exposure.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../config/schema/document.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { shortHash } from '../effects/acceptance.ts'
@@ -15,7 +15,7 @@ import { hasGuards, viewKey, type View } from './view.ts'
 import { namesOfSite } from './samples.ts'
 import { maxNeighbors, WaysAround } from './ways-around.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export interface WayAround {
   /** It changes with the requests and with the kinds of guards that they avoid, but not with the names of routes. */
@@ -31,7 +31,7 @@ export interface WayAround {
 }
 
 export interface Survey {
-  readonly document: ConfigurationDocument
+  readonly revision: Revision
   /** By `viewKey`. */
   readonly ways: ReadonlyMap<string, readonly WayAround[]>
   /** The keys of the views for which a limit was reached. */
@@ -68,8 +68,8 @@ function* waysThrough(view: View, search: WaysAround): Steps<WayAround[]> {
 }
 
 /** Whether each listener still has its name and address, which findings quote. */
-function keepsListeners(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
-  const placesOf = (document: ConfigurationDocument): Set<string> =>
+function keepsListeners(before: ExpandedDocument, after: ExpandedDocument): boolean {
+  const placesOf = (document: ExpandedDocument): Set<string> =>
     new Set(
       document.listeners
         .filter(isEnabled)
@@ -112,13 +112,13 @@ function* affectedHosts(before: Model, after: Model): Steps<Map<Listener, Set<st
   return hosts
 }
 
-export function* surveyOf(stored: ConfigurationDocument, previous?: Survey): Steps<Survey> {
-  const document = expandSites(stored)
-  const base = previous !== undefined && keepsListeners(previous.document, document) ? previous : undefined
-  if (base !== undefined && keepsExposure(base.document, document)) return { ...base, document }
-  if (!hasGuards(document)) return { document, ways: new Map(), incomplete: new Set() }
-  const model = yield* Model.of(document)
-  const affected = base && (yield* affectedHosts(yield* Model.of(base.document), model))
+export function* surveyOf(revision: Revision, previous?: Survey): Steps<Survey> {
+  const document = revision.expanded
+  const base = previous !== undefined && keepsListeners(previous.revision.expanded, document) ? previous : undefined
+  if (base !== undefined && keepsExposure(base.revision.expanded, document)) return { ...base, revision }
+  if (!hasGuards(document)) return { revision, ways: new Map(), incomplete: new Set() }
+  const model = yield* Model.of(revision)
+  const affected = base && (yield* affectedHosts(yield* Model.of(base.revision), model))
   const [ways, incomplete] = [new Map(base?.ways), new Set(base?.incomplete)]
   const search = new WaysAround(model)
   for (const listener of affected?.keys() ?? model.listeners) {
@@ -134,5 +134,5 @@ export function* surveyOf(stored: ConfigurationDocument, previous?: Survey): Ste
       yield
     }
   }
-  return { document, ways, incomplete }
+  return { revision, ways, incomplete }
 }

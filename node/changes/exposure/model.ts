@@ -1,7 +1,6 @@
 /** One document, indexed by name and by server. Each index is built at its first use. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
+import type { EffectiveDocument, ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { mayReroute, type RuleOwner } from '../../config/schema/rule-parts.ts'
 import { derivedGuardsOf, unknownHost, type DerivedGuards } from '../../config/sites/derived-guards.ts'
 import { coveredHosts, isUnconditional, namesOf } from '../../config/sites/route-hosts.ts'
@@ -15,7 +14,7 @@ import { compileMap } from '../../traffic/proxy/maps/compile.ts'
 import type { Prefixes } from './clients.ts'
 import { examplesOf } from './probes.ts'
 import { defaultRouteOf, View, viewKey } from './view.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** The names that a route lists, and examples of its pattern. */
 export const listedNames = perPart((route: Route): readonly string[] => {
@@ -80,7 +79,8 @@ const routesPerStep = 256
 
 export class Model {
   /** As stored, because the effective form does not tell stored copies from other routes. */
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
+  readonly effective: EffectiveDocument
   readonly listeners: readonly Listener[]
   readonly derived: DerivedGuards
   readonly sites: SiteIndex
@@ -94,18 +94,18 @@ export class Model {
   #byServer: Map<string, Use[]> | undefined
   #searches = 0;
 
-  static *of(stored: ConfigurationDocument): Steps<Model> {
-    const document = expandSites(stored)
-    for (const map of document.maps ?? []) yield* compileMap(map)
-    return new Model(document, yield* derivedGuardsOf(effectiveDocument(document)))
+  static *of(revision: Revision): Steps<Model> {
+    for (const map of revision.expanded.maps ?? []) yield* compileMap(map)
+    return new Model(revision, yield* derivedGuardsOf(revision.effective))
   }
 
-  private constructor(document: ConfigurationDocument, derived: DerivedGuards) {
+  private constructor({ expanded: document, effective }: Revision, derived: DerivedGuards) {
+    this.effective = effective
     this.document = document
     this.derived = derived
     this.listeners = document.listeners.filter(isEnabled)
-    this.sites = siteIndexOf(effectiveDocument(document).sites)
-    this.servers = new RouteServers(effectiveDocument(document))
+    this.sites = siteIndexOf(effective.sites)
+    this.servers = new RouteServers(effective)
     this.lists = new Map(document.accessLists?.map(({ name, prefixes }) => [name, prefixes]))
     const providers = Object.values<readonly { readonly name: string }[]>(document.authProviders ?? {})
     this.providers = new Set(providers.flat().map(({ name }) => name))

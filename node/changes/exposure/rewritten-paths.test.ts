@@ -4,6 +4,7 @@ import { atOnce } from '../../base/slices/steps.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { hazardsOf } from '../effects/hazards.ts'
 import { exposureHazards } from './effects.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const office = { access: { allowSources: ['10.0.0.0/8'] } }
 const deny = { name: 'guard', paths: ['/admin'], respond: { status: 403 } }
@@ -24,7 +25,9 @@ function documentOf(routes: object[], settings: object = { pool: 'a' }) {
 }
 
 const hardEffects = (before, after) =>
-  atOnce(exposureHazards(before, after, atOnce(hazardsOf(before, after))))
+  atOnce(
+    exposureHazards(revisionOf(before), revisionOf(after), atOnce(hazardsOf(revisionOf(before), revisionOf(after)))),
+  )
     .filter(({ isHard }) => isHard)
     .map(({ kind }) => kind)
 

@@ -6,6 +6,7 @@ import { hazardsOf } from '../effects/hazards.ts'
 import { exposureHazards } from './effects.ts'
 import { surveyOf } from './findings.ts'
 import { tableOf } from './table.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const shop = { name: 'shop', hosts: ['shop.test'], pool: 'shop' }
 const refuse = { respond: { status: 403 } }
@@ -33,17 +34,17 @@ function documentOf({ sites: policies, ...listener }: any) {
 /** Without the notes that only examples were tried. */
 function effects(before: object, after: object): string {
   const [active, draft] = [documentOf(before), documentOf(after)]
-  const others = atOnce(hazardsOf(active, draft))
+  const others = atOnce(hazardsOf(revisionOf(active), revisionOf(draft)))
   const fail = (text: string): never => {
     throw new Error(text)
   }
-  return [...others, ...atOnce(exposureHazards(active, draft, others, fail))]
+  return [...others, ...atOnce(exposureHazards(revisionOf(active), revisionOf(draft), others, fail))]
     .filter(({ kind, isHard }) => isHard || kind !== 'not-assessed')
     .map(({ kind, isHard, message }) => `${kind}${isHard ? '!' : ''} ${message.params['urls'] ?? ''}`.trim())
     .join('; ')
 }
 
-const surveyFor = (listener: object) => atOnce(surveyOf(documentOf(listener)))
+const surveyFor = (listener: object) => atOnce(surveyOf(revisionOf(documentOf(listener))))
 const waysOf = (listener: object) => [...surveyFor(listener).ways.values()].flat().map(({ url }) => url)
 const rowsOf = (listener: object) =>
   atOnce(tableOf(surveyFor(listener))).rows.map((row) => `${row.host}${row.path} ${row.action} ${row.condition}`.trim())
@@ -157,7 +158,7 @@ test('bug: a further listener without a refusal is hard, also if only a variable
     const active = documentOf(onListener({ match: { values: [{ value, regex: '^/admin' }] }, ...refuse }))
     const hardWith = (settings: object): string[] => {
       const listeners = [...active.listeners, { ...active.listeners[0]!, name: 'more', port: 81, ...settings }]
-      return atOnce(exposureHazards(active, { ...active, listeners }, [])).flatMap((one) =>
+      return atOnce(exposureHazards(revisionOf(active), revisionOf({ ...active, listeners }), [])).flatMap((one) =>
         one.isHard ? one.kind : [],
       )
     }

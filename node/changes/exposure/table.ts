@@ -122,7 +122,7 @@ const skipsGuards = (trace: Trace, path: string): boolean =>
 
 /** @param host in lower case; with it, unknown hosts have rows only where they reach its servers */
 export function* tableOf(survey: Survey, host?: string): Steps<Table> {
-  const model = yield* Model.of(survey.document)
+  const model = yield* Model.of(survey.revision)
   const table: Table = { rows: [], notChecked: [] }
   const names =
     host === undefined

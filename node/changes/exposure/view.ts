@@ -1,7 +1,6 @@
 /** One name on one listener. It lists the guards and servers on the walk of a request. Pure. */
 import { atOnce } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
+import type { EffectiveDocument, ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isServing } from '../../config/schema/maintenance.ts'
 import { mayReroute } from '../../config/schema/rule-parts.ts'
 import type { Rule } from '../../config/schema/rule.ts'
@@ -30,7 +29,8 @@ import { requestText, unnamed, type Probe } from './probes.ts'
 import { compiledSets } from '../../traffic/proxy/guards/address-lists.ts'
 
 interface Indexes {
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
+  readonly effective: EffectiveDocument
   readonly derived: DerivedGuards
   readonly sites: SiteIndex
   readonly servers: RouteServers
@@ -91,7 +91,7 @@ const isGuardedListener = perPart(
 )
 
 /** False: no request meets a guard. */
-export const hasGuards = ({ sites = [], listeners }: ConfigurationDocument): boolean =>
+export const hasGuards = ({ sites = [], listeners }: ExpandedDocument): boolean =>
   sites.length > 0 ||
   listeners.some((listener) => isGuardedListener(listener) || guardedRoutes(listener.routes).length > 0)
 
@@ -340,7 +340,7 @@ export class View {
 
   #compile(): Walker {
     return atOnce(
-      Walker.of(effectiveDocument(this.model.document), this.#served, {
+      Walker.of(this.model.effective, this.#served, {
         routes: this.routes,
         rules: this.listenerRules,
         passesDeny: true,

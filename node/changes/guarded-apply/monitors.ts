@@ -2,7 +2,7 @@
 import { watchMessages } from '../../../messages/en/watch.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import type { MonitorState } from '../../services/context.ts'
 import type { Touched } from './scope.ts'
@@ -16,7 +16,7 @@ const retryMs = 4000
 export function* monitorsOf(
   monitors: readonly MonitorState[],
   touched: readonly Touched[],
-  documents: readonly ConfigurationDocument[],
+  documents: readonly EffectiveDocument[],
 ): Steps<string[]> {
   if (monitors.length === 0) return []
   const parts = new Set<string>()

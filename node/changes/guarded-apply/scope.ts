@@ -1,5 +1,5 @@
 /** Finds the parts of the traffic that a change can affect. Only those are judged, each on its own. Pure. */
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
 import type { Named } from '../../config/values/compare.ts'
 import type { Fields } from '../../config/values/fields.ts'
 import { same } from '../../config/values/same.ts'
@@ -55,7 +55,7 @@ const narrowSections = new Set([
   'xds',
 ])
 /** Objects other than pools that listeners and routes refer to by name. */
-const sharedLists: readonly ((document: ConfigurationDocument) => readonly Named[])[] = [
+const sharedLists: readonly ((document: EffectiveDocument) => readonly Named[])[] = [
   ({ accessLists }) => accessLists ?? [],
   ({ authProviders }) => Object.values<readonly Named[]>(authProviders ?? {}).flat(),
 ]
@@ -88,7 +88,7 @@ function mentions(value: unknown, names: ReadonlySet<string>): boolean {
   return Object.entries(value).some(([key, item]) => key !== 'name' && mentions(item, names))
 }
 
-export function* touchedBy(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Touched[]> {
+export function* touchedBy(before: EffectiveDocument, after: EffectiveDocument): Steps<Touched[]> {
   const ofPools: Touched[] = []
   const changed = new Set<string>()
   const pools = byName(before.pools)
@@ -143,8 +143,8 @@ export function* touchedBy(before: ConfigurationDocument, after: ConfigurationDo
 /** Judges each pool that gains traffic on its own, because a canary's failures are few among its route's requests. */
 function* withGainingPools(
   touched: readonly Touched[],
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: EffectiveDocument,
+  after: EffectiveDocument,
 ): Steps<Touched[]> {
   const shifts = yield* trafficShifts(before, after, yield* listenerChanges(before, after))
   if (shifts.length === 0) return [...touched]
@@ -191,7 +191,7 @@ export function sameRoutesCount(former: Listener | undefined, { routes, rules }:
   return at < 0 ? routes.length : at
 }
 
-function endpointsOf(listener: Listener, { vips }: ConfigurationDocument): string[] {
+function endpointsOf(listener: Listener, { vips }: EffectiveDocument): string[] {
   const { port, portEnd, protocol, forward } = listener
   return placesOf(listener).map(({ vip, address }) =>
     JSON.stringify([vips.find(({ name }) => name === vip), address, port, portEnd, protocol, forward]),

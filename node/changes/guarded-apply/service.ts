@@ -1,14 +1,12 @@
 /** Times and judges the running watches. Every node does, so that a new leader can decide at once. */
 import { watchMessages } from '../../../messages/en/watch.ts'
 import { coded, messageAt, type Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { formatDuration } from '../../config/values/duration.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import type { ClusterServiceContext, MonitorState, Service } from '../../services/context.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { isOpen, type Watch } from '../../state/watches.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { uncoveredRoutes, validNamesIn } from '../effects/uncovered-hosts.ts'
 import type { IntendedRefusals } from '../review/outlook.ts'
 import { Rows, type Subject } from './counts.ts'
@@ -17,6 +15,7 @@ import { Baseline, type GuardPlan } from './plan.ts'
 import { sameRoutesCount, touchedBy } from './scope.ts'
 import { isGivenUp, type Expectations } from './expectations.ts'
 import { monitorsOf } from './monitors.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export type WatchDecision = { readonly outcome: 'roll-back' | 'passed' | 'not-assessed'; readonly reason: Message }
 
@@ -51,12 +50,12 @@ export class WatchService implements Service {
 
   /** The plan of a guard for a change that is about to be submitted. */
   async plan(
-    active: ConfigurationDocument,
-    draft: ConfigurationDocument,
+    active: Revision,
+    draft: Revision,
     expectations?: Expectations,
     intended: readonly IntendedRefusals[] = [],
   ): Promise<string> {
-    const [before, after] = [effectiveDocument(active), effectiveDocument(draft)]
+    const [before, after] = [active.effective, draft.effective]
     const touched = await inSlices(touchedBy(before, after))
     const passing = this.#monitors().filter(
       ({ isPassing, host }) => isPassing && !(expectations && isGivenUp(host, expectations)),
@@ -112,7 +111,7 @@ export class WatchService implements Service {
   #isReroutedSince(revision: number, { owner, names }: Subject): boolean {
     const state = this.#context.cluster.state()
     const [then, now] = [state.findRevision(revision), state].map(
-      (one) => one && effectiveDocument(one.document).listeners.find(({ name }) => name === owner),
+      (one) => one && state.active.next(one.document).effective.listeners.find(({ name }) => name === owner),
     )
     return now?.routes.slice(0, sameRoutesCount(then, now)).some(({ name }) => name === names![0]) !== true
   }

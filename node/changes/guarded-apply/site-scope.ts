@@ -1,6 +1,6 @@
 /** Finds the routes whose requests get another site policy. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { derivedGuardsOf } from '../../config/sites/derived-guards.ts'
 import { isHttp, reachedRoutes, routesWithDefault } from '../../config/sites/reach.ts'
@@ -14,8 +14,8 @@ const maxFollowedHosts = 256
 
 /** Both versions of the sites that differ. */
 export function editedSites(
-  { sites: before = [] }: ConfigurationDocument,
-  { sites: after = [] }: ConfigurationDocument,
+  { sites: before = [] }: EffectiveDocument,
+  { sites: after = [] }: EffectiveDocument,
 ): SitePolicy[] {
   const missingIn = (others: readonly SitePolicy[], sites: readonly SitePolicy[]): SitePolicy[] => {
     const byName = new Map(others.map((site) => [site.name, site]))
@@ -26,7 +26,7 @@ export function editedSites(
 
 /** By listener, the names of the routes on which these sites apply. The default pool has the empty name. */
 export function* routesOfSites(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   sites: readonly SitePolicy[],
 ): Steps<Map<string, Set<string>>> {
   const byListener = new Map<string, Set<string>>()

@@ -1,6 +1,6 @@
 /** The access lists that listeners, routes and sites name. */
 import { reviewMessages } from '../../../messages/en/review.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { compiledSets, isListed, setsOf } from '../../traffic/proxy/guards/address-lists.ts'
@@ -15,7 +15,7 @@ export const listsOf = (access: Listener['access']): string[] => [
 ]
 
 /** Compiles the lists that any `access` setting names, so that no decision has to. */
-export function* compileLists(document: ConfigurationDocument): Steps {
+export function* compileLists(document: EffectiveDocument): Steps {
   const used = new Set(usesOf(document, 'access').flatMap(({ settings }) => listsOf(settings)))
   for (const name of used) yield* setsOf(prefixesOfList(document, name))
 }
@@ -23,7 +23,7 @@ export function* compileLists(document: ConfigurationDocument): Steps {
 /** @returns a function that gives the refusal of a client's connections, if they are refused */
 export function* accessOf(
   { allow = [], deny = [] }: Listener,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
 ): Steps<(client: string) => Reply | undefined> {
   for (const name of [...allow, ...deny]) yield* setsOf(prefixesOfList(document, name))
   const rules = addressRulesOf({ allowLists: allow, denyLists: deny }, (name) =>

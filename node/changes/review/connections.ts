@@ -9,7 +9,7 @@ import { durationMs } from '../../config/values/duration.ts'
 import { sourceTitle } from '../../config/rules/discovery.ts'
 import { configuredNameOf } from '../../config/values/host-name.ts'
 import { defaultListenerDrain } from '../../config/schema/layer4.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Pool } from '../../config/schema/document.ts'
 import { byName } from './coverage.ts'
 import { atOnce } from '../../base/slices/steps.ts'
 import { canServe } from '../effects/pool-availability.ts'
@@ -26,8 +26,8 @@ import { isWildcard } from '../../config/values/address.ts'
 export const maxEffects = 100
 
 export function effectsOf(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: EffectiveDocument,
+  after: EffectiveDocument,
   live: Pick<ClusterOverview, 'listeners' | 'pools'> & Partial<Pick<ClusterOverview, 'nodes'>>,
 ): Hazard[] {
   const found = [
@@ -69,7 +69,7 @@ function clientsByPlace(live: Live) {
 }
 
 /** The connections to an address end when it is no longer a VIP. */
-function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Hazard[] {
+function vipEffects(before: EffectiveDocument, after: EffectiveDocument, live: Live): Hazard[] {
   const kept = new Set(after.vips.map(({ address }) => address))
   if (before.vips.every(({ address }) => kept.has(address))) return []
   const { zones } = wildcardZones(before)
@@ -94,7 +94,7 @@ function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument,
 const portKeyOf = ({ protocol, port, portEnd }: Listener): string => `${protocol} ${port} ${portEnd ?? port}`
 
 /** Open connections drain. That harms nobody if their clients can connect again, as after a rename. */
-function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Hazard[] {
+function listenerEffects(before: EffectiveDocument, after: EffectiveDocument, live: Live): Hazard[] {
   const kept = byName(after.listeners)
   let byPort: Map<string, Listener[]> | undefined
   const counters = byName(live.listeners)
@@ -175,7 +175,7 @@ const endpointOf = ({ address, port }: { readonly address: string; readonly port
   port === 0 ? address : `${address.includes(':') ? `[${address}]` : address}:${port}`
 const takesNew = (pool: Pool) => entriesOf(pool).filter(({ state }) => state === 'enabled')
 
-function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Hazard[] {
+function poolEffects(before: EffectiveDocument, after: EffectiveDocument, live: Live): Hazard[] {
   const changed = before.pools.filter((pool, at) => pool !== after.pools[at])
   const names = new Set(changed.map(({ name }) => name))
   const kept = byName(after.pools.filter(({ name }) => names.has(name)))
@@ -235,7 +235,7 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
 }
 
 /** Whether a pool has clients. The idle half of a blue-green pair has none. */
-function usedPools(document: ConfigurationDocument): (pool: string) => boolean {
+function usedPools(document: EffectiveDocument): (pool: string) => boolean {
   const {
     vips: _vips,
     pools: _pools,

@@ -3,7 +3,7 @@
  * is added to the schema is "not assessed" until somebody assesses it.
  */
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
 import type { Fields } from '../../config/values/fields.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
 import { same } from '../../config/values/same.ts'
@@ -57,7 +57,7 @@ function changedFields(before: Fields, after: Fields, except: readonly string[])
 export const unassessedRouteFields = (before: Route | undefined, after: Route | undefined): string[] =>
   changedFields(before ?? {}, after ?? {}, routeFields)
 
-export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationDocument): Steps<Coverage> {
+export function* coverageOf(active: EffectiveDocument, draft: EffectiveDocument): Steps<Coverage> {
   const sections = assessments.flatMap((assessment) => assessment.coveredSections?.(active, draft) ?? [])
   const settings = changedFields(active, draft, [
     'vips',
@@ -127,8 +127,8 @@ function* coverPool(before: Pool | undefined, pool: Pool, { settings, members, m
 
 /** @param switchedPools the pools that begin or cease to refuse all requests */
 function* coverListeners(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: EffectiveDocument,
+  draft: EffectiveDocument,
   switchedPools: ReadonlySet<string | undefined>,
   changedLists: ReadonlySet<string>,
   coverage: Coverage,

@@ -1,6 +1,6 @@
 /** Finds the listeners that begin to ban or locate clients by an address which, by their requests, is a proxy's. */
 import { reviewMessages } from '../../../messages/en/review.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import { listenersUsing, usesOf } from '../../config/schema/filter-settings.ts'
 import { isListed } from '../../traffic/proxy/guards/address-lists.ts'
@@ -16,7 +16,7 @@ interface AddressGuard {
 const minSamples = 20
 
 /** The guards that judge the address of the connection. */
-function addressGuardsOf(document: ConfigurationDocument): AddressGuard[] {
+function addressGuardsOf(document: EffectiveDocument): AddressGuard[] {
   const bans = usesOf(document, 'ban').filter(({ settings }) => (settings.requests ?? settings.errors) !== undefined)
   return [
     ...listenersUsing(document, bans).map((listener) => ({ listener, filter: 'ban' as const })),
@@ -27,13 +27,13 @@ function addressGuardsOf(document: ConfigurationDocument): AddressGuard[] {
   )
 }
 
-function newAddressGuards(active: ConfigurationDocument, draft: ConfigurationDocument): AddressGuard[] {
+function newAddressGuards(active: EffectiveDocument, draft: EffectiveDocument): AddressGuard[] {
   const keyOf = ({ listener, filter }: AddressGuard): string => `${listener.name} ${filter}`
   const known = new Set(addressGuardsOf(active).map(keyOf))
   return addressGuardsOf(draft).filter((guard) => !known.has(keyOf(guard)))
 }
 
-export function proxiedClients(active: ConfigurationDocument, draft: ConfigurationDocument, sample: Sample): Hazard[] {
+export function proxiedClients(active: EffectiveDocument, draft: EffectiveDocument, sample: Sample): Hazard[] {
   const guards = newAddressGuards(active, draft)
   if (guards.length === 0) return []
   const byListener = Map.groupBy(sample.requests, ({ listener }) => listener)

@@ -1,6 +1,6 @@
 /** Replays the sampled requests of listeners against the active document and a draft. Nothing is sent. */
 import { reviewMessages } from '../../../messages/en/review.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import { Head } from '../../traffic/proxy/http/message/head.ts'
@@ -45,15 +45,15 @@ export class Replay {
   readonly #renamedPools: ReadonlyMap<string, string>
 
   constructor(
-    active: ConfigurationDocument,
-    draft: ConfigurationDocument,
+    active: EffectiveDocument,
+    draft: EffectiveDocument,
     services: AssessmentContext['services'],
     circumstances: Circumstances,
   ) {
     this.#circumstances = circumstances
     this.#renamedPools = renamedObjects(active.pools, draft.pools)
     const plans = new RoutePlans(new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules)))
-    const contextOf = (document: ConfigurationDocument): PredictorContext => {
+    const contextOf = (document: EffectiveDocument): PredictorContext => {
       const canLocate = same(document.geoDatabases, active.geoDatabases)
       return { document, services, plans, applied: this.#assumptions.applied, canLocate, pools: byName(document.pools) }
     }

@@ -1,7 +1,7 @@
 /** What a draft would do to recent requests, and which of its changes were not assessed. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { coverageOf } from './coverage.ts'
@@ -45,8 +45,8 @@ function gapFor(all: readonly string[], describe: (params: { names: string[] }) 
 
 /** @param draft a document with its secrets sealed, as they are in `active` */
 export async function reviewDraft(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: EffectiveDocument,
+  draft: EffectiveDocument,
   services: AssessmentContext['services'],
   circumstances: Circumstances = {},
 ): Promise<Review> {

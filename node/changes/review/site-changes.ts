@@ -1,7 +1,7 @@
 /** Finds the sites that a draft changes, and the listeners on which that can matter. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { listenersUsing } from '../../config/schema/filter-settings.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { derivedGuardsOf } from '../../config/sites/derived-guards.ts'
@@ -28,8 +28,8 @@ function settingsById(site: SitePolicy | undefined): Map<string, Pick<SitePolicy
 
 /** @param changedLists names of access lists */
 export function* siteChangesOf(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
+  active: EffectiveDocument,
+  draft: EffectiveDocument,
   changedLists: ReadonlySet<string>,
 ): Steps<SiteChanges> {
   const [before, after] = [siteIndexOf(active.sites).byName, siteIndexOf(draft.sites).byName]

@@ -15,6 +15,7 @@ import {
 } from '../../traffic/certificates/testing/chain.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { certificateHazards, storeHazards } from './hazards.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 let root: MadeCertificate
 let other: MadeCertificate
@@ -180,10 +181,10 @@ test('a CA that was replaced by mistake can be rolled back, and the mistake cann
   const aged = { ...state.certificate('clients')!, atEpochMs: Date.now() - 2 * 3_600_000 }
   const replacedCertificate = (name: string) => state.replacedCertificate(name)
   const later = {
-    state: () => ({ document: state.document, certificate: (name: string) => (name === 'clients' ? aged : undefined) }),
+    state: () => ({ active: state.active, certificate: (name: string) => (name === 'clients' ? aged : undefined) }),
     overviewInSlices: async () => ({ pools: [] }),
   }
-  const { hazards } = await certificateHazards(state.document, replacedCertificate, later, [], true)
+  const { hazards } = await certificateHazards(revisionOf(state.document), replacedCertificate, later, [], true)
   t.like(hazards, [{ kind: 'certificate-refused' }])
   const rollBack = async () =>
     call(world.api, 'POST', '/certificates/clients/rollback', {
@@ -236,7 +237,7 @@ test('a list that accepts a revoked certificate again is refused, in an upload, 
   t.is((await call(world.api, 'POST', '/certificates/clients/rollback?dryRun=true', { token })).status, 409)
   const state = world.node.state()
   const certificate = (name: string): StoredCertificate | undefined => state.replacedCertificate(name)
-  const hazards = await storeHazards(state.document, certificate, world.node)
+  const hazards = await storeHazards(revisionOf(state.document), certificate, world.node)
   t.like(hazards, [{ kind: 'guard-removed', object: 'clients' }])
 
   // The id of a newer list is constant, and does not let an older one pass.

@@ -6,6 +6,7 @@ import { writeTar } from '../../services/archives/tar.ts'
 import type { PackedFile } from '../../state/uploads/uploads.ts'
 import { makeDatabase } from '../../traffic/proxy/testing/mmdb.ts'
 import { fileHazards } from './hazards.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 async function effectsOf(kind: string, guards: object, before: Buffer, after: Buffer): Promise<string> {
   const result = validateDocument({
@@ -16,7 +17,7 @@ async function effectsOf(kind: string, guards: object, before: Buffer, after: Bu
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   const file = (bytes: Buffer, sha256: string) =>
     ({ name: 'file', kind, sha256, chunks: [gzipSync(bytes)] }) as unknown as PackedFile
-  const hazards = await fileHazards(result.document, file(before, 'a'), file(after, 'b'))
+  const hazards = await fileHazards(revisionOf(result.document), file(before, 'a'), file(after, 'b'))
   return hazards.map(({ kind: effect, message }) => `${effect} ${message.text}`).join('\n')
 }
 

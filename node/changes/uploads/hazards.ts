@@ -4,10 +4,9 @@ import { gunzip } from 'node:zlib'
 import { inSlices } from '../../base/slices/slices.ts'
 import { pointerIn } from '../../config/change/objects.ts'
 import { certificateNamesOf } from '../../config/schema/certificate-names.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { fileAssessments } from '../../features/assessments.ts'
-import { fileReferences } from '../../services/files/references.ts'
+import { fileReferencesOf } from '../../services/files/references.ts'
 import { isSameCertificate } from '../../state/certificates.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { StoredCertificate } from '../../state/types.ts'
@@ -18,8 +17,8 @@ import { refusedCas } from './authorities.ts'
 import { unfitKeyPair } from './key-pairs.ts'
 import { harmedHosts, hostHazard, type HarmedHost } from './listener-certificates.ts'
 import { liftedRevocations } from './revocations.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { inStored } from '../../config/expansion/origins.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** A field that names an entry of the certificate store. */
 interface Use {
@@ -44,14 +43,14 @@ const undoWithinMs = 3_600_000
 type Find = ClusterState['certificate']
 
 interface Context {
-  state(): Pick<ClusterState, 'document' | 'certificate'>
+  state(): Pick<ClusterState, 'active' | 'certificate'>
   overviewInSlices(history: boolean): Promise<{ readonly pools: readonly LivePool[] }>
 }
 
 /** For a restore, which replaces no files. An entry that only `draft` uses has no clients yet. */
-export async function storeHazards(draft: ConfigurationDocument, restored: Find, context: Context): Promise<Hazard[]> {
-  const used = new Set(certificateNamesOf(effectiveDocument(context.state().document)).map(({ name }) => name))
-  return (await certificateHazards(draft, (name) => (used.has(name) ? restored(name) : undefined), context)).hazards
+export async function storeHazards(draft: Revision, restored: Find, context: Context): Promise<Hazard[]> {
+  const used = new Set(certificateNamesOf(context.state().active.effective).map(({ name }) => name))
+  return (await newHarm(draft, (name) => (used.has(name) ? restored(name) : undefined), context, [], false)).hazards
 }
 
 /**
@@ -60,32 +59,32 @@ export async function storeHazards(draft: ConfigurationDocument, restored: Find,
  * @param isRollback somebody asks for the previous version. An upload of it may come from the job that made the mistake.
  */
 export async function certificateHazards(
-  stored: ConfigurationDocument,
+  revision: Revision,
   replacementOf: Find,
   context: Context,
   otherUses: readonly Use[] = [],
   isRollback = false,
 ): Promise<Harm> {
-  const { hazards, hosts } = await newHarm(expandSites(stored), replacementOf, context, otherUses, isRollback)
-  return { hazards: inStored(stored, hazards), hosts: inStored(stored, hosts) }
+  const { hazards, hosts } = await newHarm(revision, replacementOf, context, otherUses, isRollback)
+  return { hazards: inStored(revision.expansion, hazards), hosts: inStored(revision.expansion, hosts) }
 }
 
 async function newHarm(
-  document: ConfigurationDocument,
+  revision: Revision,
   replacementOf: Find,
   context: Context,
   otherUses: readonly Use[],
   isRollback: boolean,
 ): Promise<Harm> {
   const state = context.state()
-  const allUses: Use[] = [...certificateNamesOf(effectiveDocument(document)), ...otherUses]
+  const allUses: Use[] = [...certificateNamesOf(revision.effective), ...otherUses]
   const changes = new Map(
     [...Map.groupBy(allUses, ({ name }) => name)].flatMap(([name, uses]) => {
       const [known, next] = [state.certificate(name), replacementOf(name)]
       return known && next && !isSameCertificate(known, next) ? [[name, { known, next, uses }] as const] : []
     }),
   )
-  const harm = await harmOf(changes, document, context)
+  const harm = await harmOf(changes, revision, context)
   // A version that has brought back its predecessor was the repair, so its rollback would repeat the mistake.
   const mayBeMistake = ({ known }: Replacement): boolean =>
     !known.isReturn && Date.now() - known.atEpochMs < undoWithinMs
@@ -93,20 +92,16 @@ async function newHarm(
   if (harm.hazards.length === 0 || !isUndo) return harm
   // The undo of a replacement that refused clients is a repair. The names and CAs of the mistake have no known clients.
   const reversed = [...changes].map(([name, one]) => [name, { ...one, known: one.next, next: one.known }] as const)
-  if ((await harmOf(new Map(reversed), document, context)).hazards.every(isGuard)) return harm
+  if ((await harmOf(new Map(reversed), revision, context)).hazards.every(isGuard)) return harm
   const hosts = harm.hosts.filter(({ field }) => field.includes('/routes/'))
   return { hazards: [...hosts.map(hostHazard), ...harm.hazards.filter(isGuard)], hosts }
 }
 
 const isGuard = ({ kind }: Hazard): boolean => kind === 'guard-removed'
 
-async function harmOf(
-  changes: ReadonlyMap<string, Replacement>,
-  document: ConfigurationDocument,
-  context: Context,
-): Promise<Harm> {
+async function harmOf(changes: ReadonlyMap<string, Replacement>, revision: Revision, context: Context): Promise<Harm> {
   const state = context.state()
-  const effective = effectiveDocument(document)
+  const { expanded: document, effective } = revision
   const stores = {
     before: (name: string) => changes.get(name)?.known ?? state.certificate(name),
     after: (name: string) => changes.get(name)?.next ?? state.certificate(name),
@@ -137,7 +132,7 @@ async function harmOf(
 }
 
 /** Leaves out the uses through which nobody is served now. For a pool that is down, an upload may be the repair. */
-async function servingUses(uses: readonly Use[], document: ConfigurationDocument, context: Context): Promise<Use[]> {
+async function servingUses(uses: readonly Use[], document: EffectiveDocument, context: Context): Promise<Use[]> {
   const live = uses.some(({ field }) => field.startsWith('/pools/'))
     ? (await context.overviewInSlices(false)).pools
     : []
@@ -155,13 +150,13 @@ async function servingUses(uses: readonly Use[], document: ConfigurationDocument
 
 /** The harm if `next` replaces `known`. */
 export async function fileHazards(
-  document: ConfigurationDocument,
+  revision: Revision,
   known: PackedFile | undefined,
   next: PackedFile,
 ): Promise<Hazard[]> {
   if (known?.kind !== next.kind || known.sha256 === next.sha256) return []
-  if (!fileReferences(effectiveDocument(document)).some(({ name }) => name === next.name)) return []
+  if (!fileReferencesOf(revision.effective).some(({ name }) => name === next.name)) return []
   const read = ({ chunks }: PackedFile): Promise<Buffer> => promisify(gunzip)(Buffer.concat(chunks))
   const assess = fileAssessments[next.kind]
-  return inStored(document, await assess(expandSites(document), next.name, await read(known), await read(next)))
+  return inStored(revision.expansion, await assess(revision, next.name, await read(known), await read(next)))
 }

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { tlsMessages } from '../../../messages/en/tls.ts'
 import { readSvid } from '../../base/x509/svid.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { certificateCovers } from '../../config/values/host-patterns.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { lacksClientAuth } from '../../traffic/certificates/client-usage.ts'
@@ -20,7 +20,7 @@ export function unfitKeyPair(
   known: KeyPair,
   next: KeyPair,
   fields: readonly string[],
-  { pools }: ConfigurationDocument,
+  { pools }: EffectiveDocument,
 ): Hazard[] {
   const { name } = known
   const field = fields.find((one) => !one.startsWith('/listeners/') || hostsOf(known)!.size === 0)

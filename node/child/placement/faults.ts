@@ -2,7 +2,7 @@
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import type { Reason } from '../../../messages/reason.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { scopeOf, type Fault } from '../../base/ipc/measurements.ts'
 import { foldedPools, numbersOf, serviceSetOf, servicesWhere } from '../../base/ipc/services.ts'
 import { foldedListeners, type Service, type Services } from './services.ts'
@@ -17,7 +17,7 @@ import { isWildcard } from '../../config/values/address.ts'
 
 /** Returns whether a service of `foldedListeners` is broken. `failures`: for each part of a listener, whether it fails. */
 function foldedTest(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   failures: (listener: Listener) => boolean[],
 ): (service: Service) => boolean {
   const known = new Map<readonly Listener[], readonly string[]>()
@@ -33,7 +33,7 @@ const brokenFolds = (failures: readonly boolean[]): string[] =>
 
 /** What a node cannot serve without these pools. Undefined if no VIP has one of them. */
 function withoutPools(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   { all, list }: Services,
   pools: ReadonlySet<string>,
 ): Pick<Fault, 'scopes' | 'services'> | undefined {
@@ -55,7 +55,7 @@ function withoutPools(
 
 /** `lost`: by VIP, the pools that only other nodes reach. */
 export function poolFaults(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   services: Services,
   lost: ReadonlyMap<string, readonly string[]>,
 ): Fault[] {
@@ -70,7 +70,7 @@ export function poolFaults(
 
 /** The fault is advisory until it justifies a move, so that a node whose link has just failed too gets no VIPs. */
 export function unlinkedPoolFaults(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   services: Services,
   unlinked: readonly UnlinkedPool[],
 ): Fault[] {
@@ -90,11 +90,7 @@ export function unlinkedPoolFaults(
 }
 
 /** The members that refuse this node's checks. They pass them, so this only warns of a move to the node. */
-export function refusalFaults(
-  document: ConfigurationDocument,
-  services: Services,
-  refusals: readonly Refusal[],
-): Fault[] {
+export function refusalFaults(document: EffectiveDocument, services: Services, refusals: readonly Refusal[]): Fault[] {
   const [first, ...others] = refusals
   const affected = first && withoutPools(document, services, new Set(refusals.map(({ pool }) => pool)))
   if (first === undefined || affected === undefined) return []
@@ -108,7 +104,7 @@ const settleMs = 3000
 
 /** The pools that a feature cannot use on this node, whatever their health checks say. */
 export function failedPoolFaults(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   services: Services,
   { pools, reason, forMs }: FailedPools,
 ): Fault[] {
@@ -121,7 +117,7 @@ export function failedPoolFaults(
  * @param failedAddresses by name, for those of them that still work on their other addresses
  */
 export function listenerFaults(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   { all, list }: Services,
   errors: ReadonlyMap<string, Reason>,
   failedAddresses: ReadonlyMap<string, readonly string[]> = new Map(),
@@ -149,7 +145,7 @@ export function listenerFaults(
  * node has one, the site does not need one. `own`, `others`: the IP versions of each node's default routes, if known.
  */
 export function defaultRouteFaults(
-  { vips }: ConfigurationDocument,
+  { vips }: EffectiveDocument,
   { list }: Services,
   own: readonly number[] | undefined,
   others: readonly (readonly number[] | undefined)[],

@@ -1,7 +1,7 @@
 /** Numbers the services of a configuration (`../../base/ipc/services.ts`). Pure, but memoized. */
 import { scopeOf } from '../../base/ipc/measurements.ts'
 import { foldedPools, type ListenerServices, type ServiceList } from '../../base/ipc/services.ts'
-import type { ConfigurationDocument, Listener, Vip } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Vip } from '../../config/schema/document.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
 import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
@@ -28,13 +28,13 @@ export interface Services {
 const maxWildcardEntries = 4096
 export const foldedListeners = '*'
 
-const known = new WeakMap<ConfigurationDocument, Services>()
+const known = new WeakMap<EffectiveDocument, Services>()
 
-export function servicesOf(document: ConfigurationDocument): Services {
+export function servicesOf(document: EffectiveDocument): Services {
   return known.getOrInsertComputed(document, () => numberServices(document))
 }
 
-function numberServices(document: ConfigurationDocument): Services {
+function numberServices(document: EffectiveDocument): Services {
   const index = vipListeners(document)
   const poolsOf = (listener: Listener): readonly string[] => allPoolsOfListener(listener, document.maps)
   const all: Service[] = []

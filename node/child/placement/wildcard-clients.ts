@@ -2,7 +2,7 @@
  * Reports the clients of wildcard listeners, and of those with several addresses, by VIP. So those of one address are no
  * evidence for another.
  */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { NodeReport } from '../../observe/report.ts'
 import type { Service, ServiceContext } from '../../services/context.ts'
 import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'
@@ -42,7 +42,7 @@ export class WildcardClients implements Service {
     }
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const { listeners, zones = [] } = servicesOf(document).list
     const zoneOf = new Map(zones.flatMap((names) => names.map((name) => [name, names[0]!] as const)))
     const vips = document.vips.flatMap(({ name, address }) =>

@@ -156,7 +156,7 @@ test('`haechi run` reads directories and references, also in the thread for larg
       'x/b.yaml': pool('b'),
       token: 'abc\n',
     })
-    const { document } = await readConfiguration([cwd])
+    const document = (await readConfiguration([cwd])).revision.stored
     t.deepEqual([namesIn(document), secretIn(document)], [['a', 'b'], 'abc'])
     rmSync(join(cwd, 'token'))
     t.regex((await readConfiguration([cwd])).error, /a\.yaml:\d+:\d+: .*!file token: the file cannot be read/)

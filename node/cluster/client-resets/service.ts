@@ -2,7 +2,7 @@
 import ipaddr from 'ipaddr.js'
 import { RawIpSocket } from '../../../vip/kernel/syscalls.ts'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'
 import { connectionsChannel, type ConnectionsChannel } from '../../traffic/proxy/runtime/open-connections.ts'
@@ -52,7 +52,7 @@ export class ClientResets implements Service {
     peers.listen(topics.probe, () => true)
   }
 
-  configure({ vips, failover }: ConfigurationDocument): void {
+  configure({ vips, failover }: EffectiveDocument): void {
     const covered = (failover?.resetClients === false ? [] : vips).flatMap(({ address, mode }) => {
       const parsed = ipaddr.parse(address)
       // Nodes on loopback share one kernel, which itself closes the connections of a node that dies.

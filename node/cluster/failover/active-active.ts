@@ -27,7 +27,7 @@ import type { BgpReport, NodeReport } from '../../observe/report.ts'
 import { openPassword } from '../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
 import { durationMs } from '../../config/values/duration.ts'
-import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument, Vip } from '../../config/schema/document.ts'
 import { activeActiveScope, type Comparison, type Withdrawal } from '../../base/ipc/measurements.ts'
 import type { ListenerCounters } from '../../observe/counters.ts'
 import type { Log } from '../../observe/node-log/log.ts'
@@ -70,7 +70,7 @@ export class ActiveActive {
   readonly #addresses: AnycastAddresses
   readonly #bird: Bird
   readonly #defaultRoutes = new DefaultRoutes()
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   /** Names of the VIPs that are advertised to the routers. */
   #announced: readonly string[] = []
   /** Each VIP's state, and the wall-clock time of its last change. */
@@ -121,7 +121,7 @@ export class ActiveActive {
   }
 
   /** Withdraws the VIPs that `next` no longer has as active-active, before the control process reuses the addresses. */
-  async release(next: ConfigurationDocument): Promise<void> {
+  async release(next: EffectiveDocument): Promise<void> {
     if (this.#document === undefined) return
     const kept = new Set(vipsOf(next).map(({ name, address }) => `${name} ${address}`))
     const document = {
@@ -136,7 +136,7 @@ export class ActiveActive {
   }
 
   /** Applies a configuration. The control process must first release any address that becomes active-active. */
-  async configure(document: ConfigurationDocument, fitness: Fitness): Promise<void> {
+  async configure(document: EffectiveDocument, fitness: Fitness): Promise<void> {
     this.#document = document
     this.#keepAddresses()
     await this.judge(fitness, true)
@@ -298,7 +298,7 @@ export class ActiveActive {
   }
 }
 
-function vipsOf(document: ConfigurationDocument | undefined): readonly Vip[] {
+function vipsOf(document: EffectiveDocument | undefined): readonly Vip[] {
   return document?.vips.filter(({ mode }) => mode === 'active-active') ?? []
 }
 
@@ -323,7 +323,7 @@ function peersOf(others: readonly NodeReport[]): Peer[] {
 }
 
 /** One address per family, from the interface that has this node's cluster address. */
-function ownAddresses(address: string, document: ConfigurationDocument | undefined): string[] {
+function ownAddresses(address: string, document: EffectiveDocument | undefined): string[] {
   const vips = new Set(document?.vips.map((vip) => vip.address))
   const all = Object.values(polledInterfaces()).find((list) => list?.some((one) => one.address === address)) ?? []
   const of = (family: string): string | undefined =>
@@ -337,7 +337,7 @@ function ownAddresses(address: string, document: ConfigurationDocument | undefin
 
 /** A reason to withdraw the VIP if one of its listeners has failed here, but another node serves all of them. */
 export function closedHere(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   vip: string,
   { listeners, others }: Pick<Fitness, 'listeners' | 'others'>,
 ): Reason {
@@ -397,7 +397,7 @@ export function strangersIn(
 
 /** Computes the BGP daemon's settings for one node. `plan` is undefined if the node needs no BGP. */
 export function birdPlan(
-  document: ConfigurationDocument | undefined,
+  document: EffectiveDocument | undefined,
   node: Pick<ActiveActiveOptions, 'nodeId' | 'address' | 'sealer'>,
   announced: readonly string[],
   leaving: boolean,

@@ -1,6 +1,5 @@
 /** Moves what only one site uses into its entry, and drops what its expansion adds anyway. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
-import { expansionSteps } from '../expansion/expand.ts'
 import { autoCertificate } from '../expansion/expanded-site.ts'
 import { ownPoolsOf, usualPoolName, withOwnPool } from '../expansion/own-pools.ts'
 import { hasRouting } from '../expansion/site-routes.ts'
@@ -14,6 +13,7 @@ import { sameValue } from '../values/compare.ts'
 import { without } from '../values/fields.ts'
 import { hasOnlyDefaults, type CertificateOf } from './front.ts'
 import { marksEnd } from './site-tables.ts'
+import type { Revision } from '../revision/revision.ts'
 
 /** A `before` whose route has become part of an entry passes to the next route for the site's hosts. */
 export function withAnchorsMoved(
@@ -80,10 +80,8 @@ export function* withOwnPools(
 }
 
 /** A managed certificate for exactly a site's hosts becomes `certificate: auto`. */
-export function* withOwnOrders(
-  document: ConfigurationDocument,
-  names: ReadonlySet<string>,
-): Steps<ConfigurationDocument> {
+export function* withOwnOrders(revision: Revision, names: ReadonlySet<string>): Steps<ConfigurationDocument> {
+  const document = revision.stored
   const { acme, sites = [] } = document
   if (acme === undefined) return document
   const orders = new Map(acme.certificates.map((order) => [order.name, order]))
@@ -91,7 +89,7 @@ export function* withOwnOrders(
     sites.flatMap(({ certificate, additionalCertificates = [] }) => [certificate, ...additionalCertificates]),
     String,
   )
-  const expanded = (yield* expansionSteps(document)).sites
+  const expanded = (yield* revision.expand()).sites
   const next = yield* mapSteps(sites, (site): SiteEntry => {
     const order = names.has(site.name) ? orders.get(site.certificate ?? '') : undefined
     if (order === undefined || users.get(order.name)!.length > 1 || order.managedBy !== undefined) return site
@@ -110,11 +108,12 @@ export function* withOwnOrders(
  * @param names those of the listeners that may change
  */
 export function* withoutImpliedParts(
-  document: ConfigurationDocument,
+  revision: Revision,
   names: ReadonlySet<string>,
   certificateOf: CertificateOf,
 ): Steps<ConfigurationDocument> {
-  const placed = [...(yield* expansionSteps(document)).sites.values()].flatMap(({ site, homes }) =>
+  const document = revision.stored
+  const placed = [...(yield* revision.expand()).sites.values()].flatMap(({ site, homes }) =>
     homes.map(({ listener }) => ({ site, listener })),
   )
   const byListener = Map.groupBy(placed, ({ listener }) => listener.name)
@@ -154,19 +153,20 @@ export function* withoutImpliedParts(
     listener.routes.length === 0 &&
     !listener.tls?.certificates.length &&
     hasOnlyDefaults(listener)
-  return yield* withoutListeners(result, result.listeners.filter(isSpare))
+  return yield* withoutListeners(revision.next(result), result.listeners.filter(isSpare))
 }
 
 /** Removes those of the `spare` listeners that come back as implicit ones. They are tried together, as each try expands all sites. */
-function* withoutListeners(document: ConfigurationDocument, spare: readonly Listener[]): Steps<ConfigurationDocument> {
+function* withoutListeners(revision: Revision, spare: readonly Listener[]): Steps<ConfigurationDocument> {
+  const document = revision.stored
   if (spare.length === 0) return document
   const removed = new Set(spare)
   const next = { ...document, listeners: document.listeners.filter((listener) => !removed.has(listener)) }
-  const before = (yield* expansionSteps(document)).document.listeners
-  const after = new Map((yield* expansionSteps(next)).document.listeners.map((one) => [one.name, one]))
+  const before = (yield* revision.expand()).document.listeners
+  const after = new Map((yield* revision.next(next).expand()).document.listeners.map((one) => [one.name, one]))
   const changed = new Set(yield* mapSteps(before, (one) => (sameValue(one, after.get(one.name)) ? '' : one.name)))
   changed.delete('')
   if (changed.size === 0 && after.size === before.length) return next
   const rest = spare.filter(({ name }) => !changed.has(name))
-  return rest.length === spare.length ? document : yield* withoutListeners(document, rest)
+  return rest.length === spare.length ? document : yield* withoutListeners(revision, rest)
 }

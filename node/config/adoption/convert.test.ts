@@ -1,10 +1,10 @@
 /** Single cases of the conversion. `cluster-tests/import/generated` compares random ones through the real proxy. */
 import test from 'ava'
 import { atOnce } from '../../base/slices/steps.ts'
-import { expandSites } from '../expansion/expand.ts'
 import { reachedRoutes, siteNames } from '../sites/reach.ts'
 import { validateInput } from '../typed.ts'
 import { convertSites } from './convert.ts'
+import { expandedOf, revisionOf } from '../testing/revisions.ts'
 
 function valid(input: object) {
   const result = validateInput(JSON.parse(JSON.stringify(input)))
@@ -15,9 +15,10 @@ function valid(input: object) {
 const pools = ['a', 'b', 'c'].map((name) => ({ name }))
 const withRoutes = (routes: object[], more = {}) =>
   valid({ pools, listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes }], ...more })
-const convert = (document, names = siteNames(document)) => atOnce(convertSites(document, names, () => undefined))
+const convert = (document, names = siteNames(document)) =>
+  atOnce(convertSites(revisionOf(document), names, () => undefined))
 const reached = (document, host: string): unknown[] =>
-  reachedRoutes(expandSites(document).listeners[0]!, host).map(({ pool, respond }) => pool ?? respond?.status)
+  reachedRoutes(expandedOf(document).listeners[0]!, host).map(({ pool, respond }) => pool ?? respond?.status)
 
 const nested = [
   { name: 'exact', hosts: ['x.w.test'], pool: 'a' },
@@ -70,7 +71,7 @@ test('the WAF exclusions of the main route become those of the site', (t) => {
 test('the routes of entries on many VIPs convert back to entries, without a listener or pool', (t) => {
   const vips = [1, 2, 3].map((at) => ({ name: `v${at}`, address: `192.0.2.${at}` }))
   const sites = vips.map(({ name }) => ({ name, hosts: [`${name}.test`], servers: ['192.0.2.9:80'], listen: [name] }))
-  const { sites: _policies, ...routed } = expandSites(valid({ vips, sites }))
+  const { sites: _policies, ...routed } = expandedOf(valid({ vips, sites }))
   const { listeners, pools: declared, sites: entries } = convert(valid(routed)).document
   t.deepEqual([listeners, declared, entries!.length], [[], [], 3])
 })
@@ -111,7 +112,7 @@ const [inWildcard, inAlias] = [refusal('api'), refusal('api', 'x.test')]
 const resultsOf = (document) =>
   ['x.w.test', 'x.test', 'y.w.test'].map((host) =>
     [
-      ...new Set(reachedRoutes(expandSites(document).listeners[0]!, host).map(({ paths, pool }) => pool ?? paths[0])),
+      ...new Set(reachedRoutes(expandedOf(document).listeners[0]!, host).map(({ paths, pool }) => pool ?? paths[0])),
     ].sort(),
   )
 

@@ -3,7 +3,7 @@ import { commonMessages } from '../../../messages/en/common.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { messageAt, type Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import { expandSites, expansionOf, expansionSteps, type Expansion } from '../expansion/expand.ts'
+import { type Expansion } from '../expansion/expand.ts'
 import { firstExactHost } from '../expansion/own-pools.ts'
 import { hasRouting } from '../expansion/site-routes.ts'
 import type { ConfigurationDocument, Listener } from '../schema/document.ts'
@@ -21,6 +21,7 @@ import { listenerWithOtherGuards } from './same-guards.ts'
 import { differingRoute } from './same-routing.ts'
 import { partsOf } from '../sites/policy.ts'
 import { hasBudget, tablesOf, type Table } from './site-tables.ts'
+import type { Revision } from '../revision/revision.ts'
 
 export interface Conversion {
   readonly document: ConfigurationDocument
@@ -53,22 +54,23 @@ const attempts = { redirectFrom: 1, sharedMain: 2, certificate: 3, all: 4 } as c
 const maxRounds = 16
 
 /**
- * @param stored a valid document
+ * @param revision of a valid document
  * @param names one or more names of each site, in lower case. Sites that are entries already are skipped.
  */
 export function* convertSites(
-  stored: ConfigurationDocument,
+  revision: Revision,
   names: readonly string[],
   certificateOf: CertificateOf,
 ): Steps<Conversion> {
-  const before = (yield* expansionSteps(stored)).document
+  const { stored } = revision
+  const expansion = yield* revision.expand()
   const refused = new Map<string, Message>()
-  let candidates = yield* candidatesOf(stored, names, refused)
+  let candidates = yield* candidatesOf(revision, names, refused)
   const inbound = redirectsByTarget(stored)
   const plans = new Map<Candidate, Plan>()
   for (let round = 0; candidates.length > 0 && round < maxRounds; round++) {
     for (const candidate of candidates.filter((one) => !plans.has(one))) {
-      const plan = planOf(expansionOf(stored), candidate, inbound, certificateOf)
+      const plan = planOf(expansion, candidate, inbound, certificateOf)
       if ('entry' in plan) plans.set(candidate, plan)
       else refused.set(candidate.hosts[0]!, plan)
       yield
@@ -77,11 +79,11 @@ export function* convertSites(
     const chosen = withoutRedirected(candidates.map((one) => plans.get(one)!))
     if (chosen.length === 0) break
     const checked = yield* checkSteps(
-      yield* withEntries(stored, chosen, certificateOf),
-      Object.isFrozen(stored) ? stored : undefined,
+      yield* withEntries(revision, chosen, certificateOf),
+      Object.isFrozen(stored) ? revision : undefined,
     )
     const failures = checked.ok
-      ? yield* differences(before, expandSites(checked.document), chosen, certificateOf)
+      ? yield* differences(revision, revision.next(checked.document), chosen, certificateOf)
       : blamed(stored, chosen, checked.problems)
     if (checked.ok && failures.size === 0) {
       const added = new Set(chosen.map(({ entry }) => entry.name))
@@ -115,11 +117,10 @@ function withoutRedirected(plans: readonly Plan[]): Plan[] {
 }
 
 function* candidatesOf(
-  stored: ConfigurationDocument,
+  { stored, expanded: document }: Revision,
   names: readonly string[],
   refused: Map<string, Message>,
 ): Steps<Candidate[]> {
-  const document = expandSites(stored)
   const { byHost, byName } = siteIndexOf(stored.sites)
   const taken = new Set(byName.keys())
   const seen = new Set(
@@ -190,10 +191,11 @@ function planOf(
 }
 
 function* withEntries(
-  stored: ConfigurationDocument,
+  revision: Revision,
   plans: readonly Plan[],
   certificateOf: CertificateOf,
 ): Steps<ConfigurationDocument> {
+  const { stored } = revision
   const entries = new Map(plans.map(({ entry }) => [entry.name, entry]))
   const hosts = new Set(plans.flatMap(({ entry }) => [...entry.hosts, ...(entry.redirectFrom ?? [])]))
   const touched = new Set(plans.flatMap(({ tables }) => tables.map(({ listener }) => listener.name)))
@@ -216,14 +218,14 @@ function* withEntries(
   document = withAnchorsMoved(stored, document)
   const names = new Set(entries.keys())
   yield
-  document = yield* withOwnOrders(yield* withOwnPools(document, names), names)
-  return yield* withoutImpliedParts(document, touched, certificateOf)
+  document = yield* withOwnOrders(revision.next(yield* withOwnPools(document, names)), names)
+  return yield* withoutImpliedParts(revision.next(document), touched, certificateOf)
 }
 
 /** The plans that change where a name's requests go, or its certificate. */
 function* differences(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: Revision,
+  after: Revision,
   plans: readonly Plan[],
   certificateOf: CertificateOf,
 ): Steps<Map<Plan, Message>> {
@@ -232,8 +234,8 @@ function* differences(
     plans.flatMap((plan) => plan.tables.map((table) => ({ plan, table }))),
     ({ table }) => table.listener,
   )
-  const successors = new Map(after.listeners.map((listener) => [listener.name, listener]))
-  for (const old of before.listeners.filter(isHttp)) {
+  const successors = new Map(after.expanded.listeners.map((listener) => [listener.name, listener]))
+  for (const old of before.expanded.listeners.filter(isHttp)) {
     const placed = onListener.get(old) ?? []
     const next = successors.get(old.name)!
     const byHost = new Map(
@@ -272,12 +274,8 @@ function* differences(
 }
 
 /** The plans that may have changed the guards for unknown hosts: the guarded sites with copies, or else all. */
-function* guardChanges(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-  plans: readonly Plan[],
-): Steps<Map<Plan, Message>> {
-  const listener = yield* listenerWithOtherGuards(before, after)
+function* guardChanges(before: Revision, after: Revision, plans: readonly Plan[]): Steps<Map<Plan, Message>> {
+  const listener = yield* listenerWithOtherGuards(before.effective, after.effective)
   if (listener === undefined) return new Map()
   const copying = plans.filter(({ entry, tables }) =>
     tables.some(({ routes }) => routes.some((route) => !listsAny(route, entry.hosts))),

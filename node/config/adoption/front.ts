@@ -4,7 +4,7 @@ import { Homes, type Home } from '../expansion/homes.ts'
 import { completed } from '../expansion/complete.ts'
 import { shapes } from '../expansion/shapes.ts'
 import { inboundRedirect } from '../expansion/site-routes.ts'
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { ExpandedDocument, Listener } from '../schema/document.ts'
 import type { Listen } from '../schema/site-routing.ts'
 import type { SiteEntry } from '../schema/site.ts'
 import { sameValue } from '../values/compare.ts'
@@ -78,17 +78,17 @@ function byAddress(listeners: readonly Listener[], hasCertificate: boolean): Lis
   })
 }
 
-const resolvers = new WeakMap<ConfigurationDocument, Homes>()
+const resolvers = new WeakMap<ExpandedDocument, Homes>()
 
 /** One that has made an implicit listener no longer describes the document. */
-function resolverOf(document: ConfigurationDocument): Homes {
+function resolverOf(document: ExpandedDocument): Homes {
   if (resolvers.get(document)?.implicit.length !== 0) resolvers.set(document, new Homes(document))
   return resolvers.get(document)!
 }
 
 /** The site with the shortest `listen` that gives it these listeners. */
 export function withListen(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   given: SiteEntry,
   tables: readonly Table[],
 ): { readonly site: SiteEntry; readonly homes: readonly Home[] } | undefined {

@@ -1,15 +1,13 @@
 /** Whether requests for unknown hosts must pass the same guards of sites in two documents. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import { effectiveDocument } from '../expansion/effective.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { EffectiveDocument } from '../schema/document.ts'
 import { derivedGuardsOf, guardsText } from '../sites/derived-guards.ts'
 import { siteIndexOf } from '../sites/site-index.ts'
 import { sameValue } from '../values/compare.ts'
 import { withoutHosts } from './same-routing.ts'
 
 /** By listener, without the names of routes, which a conversion changes. */
-function* guardsOf(expanded: ConfigurationDocument): Steps<Map<string, string[]>> {
-  const document = effectiveDocument(expanded)
+function* guardsOf(document: EffectiveDocument): Steps<Map<string, string[]>> {
   const { byListener } = yield* derivedGuardsOf(document)
   const { byName } = siteIndexOf(document.sites)
   const result = new Map<string, string[]>()
@@ -32,8 +30,8 @@ function* guardsOf(expanded: ConfigurationDocument): Steps<Map<string, string[]>
  * the original would get the site's guards.
  */
 export function* listenerWithOtherGuards(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: EffectiveDocument,
+  after: EffectiveDocument,
 ): Steps<string | undefined> {
   const [was, now] = [yield* guardsOf(before), yield* guardsOf(after)]
   return [...was.keys(), ...now.keys()].find((name) => !sameValue(was.get(name), now.get(name)))

@@ -5,7 +5,7 @@
 import { coded, type Message } from '../../../messages/message.ts'
 import { poolsOfRoutes } from '../rules/pool-maps.ts'
 import { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Problem, Route } from '../schema/document.ts'
+import type { AnyDocument, ConfigurationDocument, ExpandedDocument, Problem, Route } from '../schema/document.ts'
 import { checkDocument, type ValidationResult } from '../validate.ts'
 import { same } from '../values/same.ts'
 import { poolReferencesOf } from '../schema/certificate-names.ts'
@@ -15,6 +15,7 @@ import type { WrittenFilters } from '../schema/filter-settings.ts'
 import { vipNamesOf } from '../values/listener-address.ts'
 import { problemsOfExpanded } from '../expansion/origins.ts'
 import { siteNames } from '../expansion/expanded-site.ts'
+import type { Revision } from '../revision/revision.ts'
 
 /** The lists whose objects a controller can manage. */
 const objectLists = ['vips', 'pools', 'listeners', 'accessLists'] as const
@@ -39,7 +40,7 @@ interface Named {
   readonly managedBy?: string
 }
 
-function objectsOf(document: ConfigurationDocument, list: List): readonly Named[] {
+function objectsOf(document: AnyDocument, list: List): readonly Named[] {
   if (list === 'certificates') return document.acme?.certificates ?? []
   return (isProviderList(list) ? document.authProviders?.[list] : document[list]) ?? []
 }
@@ -116,12 +117,8 @@ export const withoutManaged = (document: ConfigurationDocument): ConfigurationDo
  * `next` with `current`'s managed objects instead of its own. Objects of a controller absent from `next` are removed.
  * @param adopt keep `next`'s objects of a controller that is new here, for a restore into an empty cluster
  */
-export function keepManaged(
-  next: ConfigurationDocument,
-  current: ConfigurationDocument,
-  adopt = false,
-): ValidationResult {
-  const document = withKeptManaged(next, current, adopt)
+export function keepManaged(next: ConfigurationDocument, current: Revision, adopt = false): ValidationResult {
+  const document = withKeptManaged(next, current.stored, adopt)
   return document === next ? { ok: true, document: next } : checkDocument(document, current)
 }
 
@@ -136,18 +133,18 @@ export function withKeptManaged(next: ConfigurationDocument, current: Configurat
 }
 
 /** As `keepManaged`, for a document that a user has written: it may omit managed objects or repeat them unchanged. */
-export function protectManaged(next: ConfigurationDocument, current: ConfigurationDocument): ValidationResult {
-  const problems = managedProblems(next, current)
+export function protectManaged(next: ConfigurationDocument, current: Revision): ValidationResult {
+  const problems = managedProblems(current.next(next), current.stored)
   return problems.length > 0 ? { ok: false, problems } : keepManaged(next, current)
 }
 
 /** Where a user's document edits, adds or uses managed objects. */
-export function managedProblems(next: ConfigurationDocument, current: ConfigurationDocument): Problem[] {
-  if (!hasManaged(next) && !hasManaged(current)) return []
-  return problemsOfExpanded(next, (expanded) => managedUses(expanded, current))
+export function managedProblems(next: Revision, current: ConfigurationDocument): Problem[] {
+  if (!hasManaged(next.stored) && !hasManaged(current)) return []
+  return problemsOfExpanded(next.expansion, (expanded) => managedUses(expanded, current))
 }
 
-function managedUses(next: ConfigurationDocument, current: ConfigurationDocument): Problem[] {
+function managedUses(next: ExpandedDocument, current: ConfigurationDocument): Problem[] {
   const problems: Problem[] = []
   const add = (field: string, message: Message): void => void problems.push({ field, ...coded('message', message) })
   const managed = managedObjects(current, () => true)

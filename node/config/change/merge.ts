@@ -17,11 +17,12 @@ import { pathInPart, pruned, sectionsOfAdditions, sectionsOfParts, statementsOf 
 import { cleared, merged as mergedValue } from '../inheritance/inherit.ts'
 import { pathsIn } from '../rules/clear.ts'
 import { nearest, withSuggestion } from '../values/suggest.ts'
-import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import type { Problem } from '../schema/document.ts'
 import { inputSteps, isExtensionKey, type InputOptions } from '../typed.ts'
 import type { ValidationResult } from '../validate.ts'
 import { isFields } from '../values/fields.ts'
 import { readValue } from '../yaml/yaml.ts'
+import type { Revision } from '../revision/revision.ts'
 
 /** A field of a part. */
 export interface Place {
@@ -173,7 +174,7 @@ export function validatePart(
   base: object,
   part: unknown,
   prune: readonly string[],
-  known?: ConfigurationDocument,
+  known?: Revision,
 ): Steps<ValidationResult> {
   return validateMerged(mergeParts(base, [part], prune), { known })
 }
@@ -183,7 +184,7 @@ export function* parsePart(
   text: string,
   base: object,
   prune: readonly string[],
-  known?: ConfigurationDocument,
+  known?: Revision,
 ): Steps<ValidationResult> {
   const read = readValue(text)
   if (!read.ok) return read

@@ -3,9 +3,8 @@
  * so that a rename moves no client. A new one whose name is taken in that way gets a number added. Pure.
  */
 import { entriesOf, formerEntries, formerPools, mergedPools } from './renames.ts'
-import type { ConfigurationDocument, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Pool } from '../schema/document.ts'
 import { hasAffinity } from '../schema/sticky.ts'
-import { expandSites } from '../expansion/expand.ts'
 
 /**
  * By `pool` or `pool/member`. Holds only the names that differ from the configured ones. A member that has come from a
@@ -22,16 +21,15 @@ export interface MergedNames {
 }
 
 /**
- * The names for `next`, given those for `active`.
+ * The names for `after`, given those for `before`.
  * @param followsMerges false: as in 0.8.0, the cookies of a merged pool end
  */
 export function followRenames(
-  active: ConfigurationDocument,
-  next: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   names: PersistenceNames,
   followsMerges: boolean = true,
 ): PersistenceNames {
-  const [before, after] = [expandSites(active), expandSites(next)]
   const former = formerPools(before, after)
   const pools = after.pools.filter(hasAffinity)
   const result = new Map(

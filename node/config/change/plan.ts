@@ -1,7 +1,7 @@
 /** Summarizes the changes between two documents for the person who approves them. Pure. */
 import { nameOf } from './addition.ts'
 import { unifiedDiff } from './diff.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { AnyDocument, ConfigurationDocument } from '../schema/document.ts'
 import { withoutDefaults } from '../validate.ts'
 import { isFields } from '../values/fields.ts'
 import { canonicalText } from '../schema/canonical.ts'
@@ -63,7 +63,7 @@ export function planWords({ add, change, remove }: Omit<Plan, 'unified'>): strin
 }
 
 /** The entries of all lists that have names, as JSON, by a path such as `authProviders/basic/staff`. */
-export function objectsOf(document: ConfigurationDocument): ReadonlyMap<string, string> {
+export function objectsOf(document: AnyDocument): ReadonlyMap<string, string> {
   const objects = new Map<string, string>()
   for (const [path, value] of leavesOf(document, '')) {
     if (isNamedList(value)) for (const item of value) objects.set(`${path}/${nameOf(item)}`, JSON.stringify(item))

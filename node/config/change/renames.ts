@@ -4,7 +4,7 @@
  *
  * The state machine stores what follows from this, so a change of the rules needs a new command level.
  */
-import type { ConfigurationDocument, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Pool } from '../schema/document.ts'
 import { hasAffinity } from '../schema/sticky.ts'
 import { placeNamesOf } from '../values/listener-address.ts'
 
@@ -63,7 +63,7 @@ class Places {
   readonly poolsAt = new Map<string, Set<string>>()
   readonly ofPool = new Map<string, Set<string>>()
 
-  constructor({ listeners }: ConfigurationDocument) {
+  constructor({ listeners }: ExpandedDocument) {
     for (const listener of listeners) {
       const { name, port, pool, routes } = listener
       const endpoints = placeNamesOf(listener).map((place) => `${place} ${port}`)
@@ -87,7 +87,7 @@ class Places {
  * The earlier version of each pool with affinity that has one, by name. A pool counts as renamed if it has a server of
  * an earlier pool and has taken over a route from it. If no route names one of the two, the earlier name must be gone.
  */
-export function formerPools(before: ConfigurationDocument, after: ConfigurationDocument): Map<string, Pool> {
+export function formerPools(before: ExpandedDocument, after: ExpandedDocument): Map<string, Pool> {
   const unpaired = new Map(before.pools.filter(hasAffinity).map((pool) => [pool.name, pool]))
   const former = new Map<string, Pool>()
   if (unpaired.size === 0) return former
@@ -132,8 +132,8 @@ export function formerPools(before: ConfigurationDocument, after: ConfigurationD
  * @param former from `formerPools`
  */
 export function mergedPools(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: ExpandedDocument,
+  after: ExpandedDocument,
   former: ReadonlyMap<string, Pool>,
 ): Map<string, Pool[]> {
   const continued = new Set([...after.pools, ...former.values()].map(({ name }) => name))

@@ -6,6 +6,7 @@ import type { ConfigurationDocument } from '../schema/document.ts'
 import { checkSteps, type ValidationResult } from '../validate.ts'
 import { withoutManaged } from './managed.ts'
 import { rebase, type Overlap } from './three-way.ts'
+import type { Revision } from '../revision/revision.ts'
 
 export type Reverted = ValidationResult | { readonly ok: false; readonly conflicts: readonly Overlap[] }
 
@@ -16,8 +17,9 @@ export type Reverted = ValidationResult | { readonly ok: false; readonly conflic
 export function* revertSteps(
   before: ConfigurationDocument,
   after: ConfigurationDocument,
-  current: ConfigurationDocument,
+  active: Revision,
 ): Steps<Reverted> {
+  const current = active.stored
   // An omitted list counts as empty, so that reverting its first entry keeps later entries.
   const lists = [before, after, current].flatMap(Object.entries).filter(([, value]) => Array.isArray(value))
   const empty = Object.fromEntries(lists.map(([key]) => [key, []]))
@@ -35,5 +37,5 @@ export function* revertSteps(
     ([key, value]) => !Array.isArray(value) || value.length > 0 || (key in before && key in current),
   )
   const reverted = Object.fromEntries(fields) as ConfigurationDocument
-  return yield* checkSteps(keepsStates ? withStates(reverted, states) : reverted, current)
+  return yield* checkSteps(keepsStates ? withStates(reverted, states) : reverted, active)
 }

@@ -1,10 +1,9 @@
 import test from 'ava'
 import { parseYaml, toYaml } from '../yaml/yaml.ts'
 import { checkDocument } from '../validate.ts'
-import { effectiveDocument } from './effective.ts'
-import { expandSites } from './expand.ts'
 import { withExpandedEdits } from './write-back.ts'
 import { storedPointer } from './origins.ts'
+import { effectiveOf, expandedOf, revisionOf } from '../testing/revisions.ts'
 
 const vips = 'vips: [{name: main, address: 192.0.2.100}, {name: main6, address: "2001:db8::100"}]\n'
 
@@ -17,8 +16,8 @@ function problemsOf(text) {
   const result = parseYaml(vips + text)
   return result.ok ? [] : result.problems.map(({ field, message }) => `${field}: ${message}`)
 }
-const listenerOf = (document, name) => expandSites(document).listeners.find((one) => one.name === name)
-const poolOf = (document, name) => expandSites(document).pools.find((one) => one.name === name)
+const listenerOf = (document, name) => expandedOf(document).listeners.find((one) => one.name === name)
+const poolOf = (document, name) => expandedOf(document).pools.find((one) => one.name === name)
 const targets = (document, name = 'https') =>
   listenerOf(document, name).routes.map(
     ({ hosts, paths, pool, pools, redirect, respond }) =>
@@ -44,7 +43,7 @@ test('an entry gives listeners on 443 and 80 of the first VIP, routes and pools,
   const document = read(shop)
   t.deepEqual([document.listeners, document.pools], [[], []])
   t.deepEqual(
-    expandSites(document).listeners.map(({ name, vip, port, tls }) => [name, vip, port, tls?.certificates]),
+    expandedOf(document).listeners.map(({ name, vip, port, tls }) => [name, vip, port, tls?.certificates]),
     [
       ['https', 'main', 443, ['shop']],
       ['http', 'main', 80, undefined],
@@ -60,13 +59,13 @@ test('an entry gives listeners on 443 and 80 of the first VIP, routes and pools,
 })
 
 test('the expanded document is what validation makes of it, so it is valid for nodes that know no entries', (t) => {
-  const expanded = expandSites(read(`${shop}    canary: {servers: [10.0.0.41:8080], percent: 0.5}\n`))
+  const expanded = expandedOf(read(`${shop}    canary: {servers: [10.0.0.41:8080], percent: 0.5}\n`))
   const checked = checkDocument(JSON.parse(JSON.stringify(expanded)))
   t.is(
     JSON.stringify([checked.document.pools, checked.document.listeners]),
     JSON.stringify([expanded.pools, expanded.listeners]),
   )
-  t.is(expandSites(expanded), expanded)
+  t.is(expandedOf(expanded), expanded)
 })
 
 test('a path without a target follows its parent, and its servers get the same path as without it', (t) => {
@@ -136,19 +135,19 @@ sites:
     '*.test any',
     '* rest',
   ])
-  t.is(expandSites(document).listeners.length, 1)
+  t.is(expandedOf(document).listeners.length, 1)
 })
 
 test('an https listener without certificates waits for its first site', (t) => {
   const base = 'listeners: [{name: front, vip: main, port: 443, protocol: https, accessLog: {}}]\n'
-  t.deepEqual(effectiveDocument(read(base)).listeners, [])
+  t.deepEqual(effectiveOf(read(base)).listeners, [])
   t.like(listenerOf(read(base + shop), 'front'), { tls: { certificates: ['shop'] } })
 })
 
 test('listen names further addresses and ports, and each HTTP port redirects to its own HTTPS port', (t) => {
   const document = read(`${shop}    listen: [main, {vip: main6, httpsPort: 8443, httpPort: 8080}]\n`)
   t.deepEqual(
-    expandSites(document).listeners.map(({ name, routes }) => [
+    expandedOf(document).listeners.map(({ name, routes }) => [
       name,
       routes.find((one) => one.name === 'shop').redirect?.port,
     ]),
@@ -165,7 +164,7 @@ test('certificate: auto orders the hosts, and the redirected names apart from th
   const acme = 'acme: {accounts: [{name: main, agreeToTerms: true}]}\n'
   const document = read(acme + shop.replace('certificate: shop', 'certificate: auto'))
   t.deepEqual(
-    expandSites(document).acme.certificates.map(({ name, hosts, challenge }) => [name, hosts.join(), challenge]),
+    expandedOf(document).acme.certificates.map(({ name, hosts, challenge }) => [name, hosts.join(), challenge]),
     [
       ['shop', 'shop.test,www.shop.test', 'http-01'],
       ['shop-from', 'old.test', 'http-01'],
@@ -259,14 +258,15 @@ test('a change of one site keeps the objects of all others, and a change of its 
     pool: undefined,
     servers: [{ name: 'a', address: '10.0.0.1', port: 8000 + at }],
   }))
-  const first = checkDocument({ vips: read(vips).vips, sites }, read(vips)).document
+  const first = checkDocument({ vips: read(vips).vips, sites }, revisionOf(read(vips))).document
   const edit = (change) =>
-    checkDocument({ ...first, sites: first.sites.with(3, { ...first.sites[3], ...change }) }, first).document
+    checkDocument({ ...first, sites: first.sites.with(3, { ...first.sites[3], ...change }) }, revisionOf(first))
+      .document
   const [before, moved, guarded] = [
     first,
     edit({ servers: [{ name: 'b', address: '10.0.0.2', port: 80 }] }),
     edit({ compression: {} }),
-  ].map(expandSites)
+  ].map(expandedOf)
   t.deepEqual(
     moved.pools.flatMap((pool, at) => (pool === before.pools[at] ? [] : at)),
     [3],
@@ -274,11 +274,11 @@ test('a change of one site keeps the objects of all others, and a change of its 
   t.true(moved.listeners.every((listener, at) => listener === before.listeners[at]))
   t.true(guarded.pools.every((pool, at) => pool === before.pools[at]))
   t.true(guarded.listeners.every((listener, at) => listener === before.listeners[at]))
-  t.deepEqual(effectiveDocument(first).sites, [])
+  t.deepEqual(effectiveOf(first).sites, [])
 })
 
 function edited(document, change) {
-  const result = withExpandedEdits(document, change(structuredClone(expandSites(document))))
+  const result = withExpandedEdits(revisionOf(document).expansion, change(structuredClone(expandedOf(document))))
   if (!result.ok) return result.problems.map(({ field, message }) => `${field}: ${message}`)
   const checked = checkDocument(result.document)
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
@@ -347,14 +347,15 @@ test('an edit of a route or pool that a site needs is refused, and names the sit
 })
 
 test('bug: the routes of a site have their origin when the revision before had equal routes', (t) => {
-  const first = checkDocument(JSON.parse(JSON.stringify(expandSites(read(shop)))), read('')).document
-  const { document } = checkDocument(read(shop), first)
-  t.is(storedPointer(document, '/listeners/0/routes/1/rewrite'), '/sites/0/paths/0/rewrite')
+  const first = checkDocument(JSON.parse(JSON.stringify(expandedOf(read(shop)))), revisionOf(read(''))).document
+  const { document } = checkDocument(read(shop), revisionOf(first))
+  t.is(storedPointer(revisionOf(document).expansion, '/listeners/0/routes/1/rewrite'), '/sites/0/paths/0/rewrite')
 })
 
 test('an inherited setting of a pool has its pointer in the site', (t) => {
   const document = read(`${shop}    canary: {servers: [10.0.0.41:8080], percent: 1}\n`)
-  for (const pool of [0, 1, 2]) t.is(storedPointer(document, `/pools/${pool}/persistence`), '/sites/0/persistence')
+  for (const pool of [0, 1, 2])
+    t.is(storedPointer(revisionOf(document).expansion, `/pools/${pool}/persistence`), '/sites/0/persistence')
 })
 
 test('a site does not follow the VIP of a controller', (t) => {
@@ -364,16 +365,16 @@ test('a site does not follow the VIP of a controller', (t) => {
 })
 
 test('a change of servers keeps all listeners, and their routes keep their origin', (t) => {
-  const first = checkDocument(read(shop), read('')).document
-  const next = checkDocument(read(shop.replace('10.0.0.31', '10.0.0.32')), first).document
-  t.is(expandSites(next).listeners, expandSites(first).listeners)
+  const first = checkDocument(read(shop), revisionOf(read(''))).document
+  const next = checkDocument(read(shop.replace('10.0.0.31', '10.0.0.32')), revisionOf(first)).document
+  t.is(expandedOf(next).listeners, expandedOf(first).listeners)
   t.is(poolOf(next, 'shop-api').members[0].address, '10.0.0.32')
-  t.is(storedPointer(next, '/listeners/0/routes/1/rewrite'), '/sites/0/paths/0/rewrite')
+  t.is(storedPointer(revisionOf(next).expansion, '/listeners/0/routes/1/rewrite'), '/sites/0/paths/0/rewrite')
 })
 
 test('bug: the check of a site’s servers sends the Host that its requests get from `rewrite.host`', (t) => {
   const hostsOf = (fields) =>
-    expandSites(read(`sites: [{name: shop, hosts: [shop.test], servers: [10.0.0.21:80], ${fields}}]`)).pools.map(
+    expandedOf(read(`sites: [{name: shop, hosts: [shop.test], servers: [10.0.0.21:80], ${fields}}]`)).pools.map(
       ({ healthCheck }) => healthCheck.host,
     )
   t.deepEqual(hostsOf('rewrite: {host: "app.internal:8080"}'), ['app.internal:8080'])

@@ -1,8 +1,16 @@
-/** Turns the sites of a document into listeners, routes, pools and ACME orders. Pure, but memoized. */
+/** Turns the sites of a document into listeners, routes, pools and ACME orders. Pure. */
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded } from '../../../messages/message.ts'
-import { atOnce, type Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Pool, Problem, Route } from '../schema/document.ts'
+import type { Steps } from '../../base/slices/steps.ts'
+import type {
+  AnyDocument,
+  ConfigurationDocument,
+  ExpandedDocument,
+  Listener,
+  Pool,
+  Problem,
+  Route,
+} from '../schema/document.ts'
 import type { SiteEntry } from '../schema/site.ts'
 import { freeName } from '../sites/route-hosts.ts'
 import { frozen } from '../values/frozen.ts'
@@ -18,7 +26,7 @@ import { markOfPool } from './marks.ts'
 
 export interface Expansion {
   readonly stored: ConfigurationDocument
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   /** Their fields are those of the stored document. A site with a problem is expanded as far as possible. */
   readonly problems: readonly Problem[]
   /** The listeners that only sites need, without their routes and certificates. */
@@ -40,34 +48,18 @@ interface Additions {
 
 const sitesPerStep = 64
 const noSites: Expansion['sites'] = new Map()
-const expansions = new WeakMap<ConfigurationDocument, Expansion>()
 const expandedSites = new WeakMap<SiteEntry, ExpandedSite>()
-/** The objects of the latest expansion are used again where they are equal. */
-let latest: WeakRef<Expansion> | undefined
-/** By name: the implicit listeners of the latest expansion, without their routes. */
-let templates = new Map<string, Listener>()
 
-/** The document itself if no site has a target. It must not be modified later. */
-export const expandSites = (document: ConfigurationDocument): ConfigurationDocument => expansionOf(document).document
-
-export const expansionOf = (document: ConfigurationDocument): Expansion =>
-  expansions.get(document) ?? atOnce(expansionSteps(document))
-
-/** `expansionOf` in steps, for a document of which many sites may be new. @param known the revision before it */
-export function* expansionSteps(stored: ConfigurationDocument, known?: ConfigurationDocument): Steps<Expansion> {
-  if (!expansions.has(stored)) {
-    const isPlain = stored.sites?.some(hasRouting) !== true
-    const expansion = isPlain
-      ? plain(stored)
-      : yield* new Assembly(stored, (known && expansions.get(known)) ?? latest?.deref()).run()
-    if (!expansions.has(stored)) expansions.set(stored, expansion)
-    if (!isPlain) {
-      expansions.set(expansion.document, plain(expansion.document))
-      latest = new WeakRef(expansion)
-    }
-  }
-  return expansions.get(stored)!
+/**
+ * Only `Revision` calls this. A document in which no site has a target is its own expansion.
+ * @param previous its objects are used again where they are equal
+ */
+export function* expansionSteps(stored: ConfigurationDocument, previous: Expansion | undefined): Steps<Expansion> {
+  return stored.sites?.some(hasRouting) === true ? yield* new Assembly(stored, previous).run() : plain(stored)
 }
+
+/** A document that declares all the objects of an expanded one itself, and so expands to the same. */
+export const asDeclared = (document: ExpandedDocument): ConfigurationDocument => document as AnyDocument
 
 /** The `implicit` of an expansion, without the cost of one. */
 export function implicitListeners(stored: ConfigurationDocument): readonly Listener[] {
@@ -80,7 +72,7 @@ export function implicitListeners(stored: ConfigurationDocument): readonly Liste
 
 const plain = (document: ConfigurationDocument): Expansion => ({
   stored: document,
-  document,
+  document: document as AnyDocument as ExpandedDocument,
   problems: [],
   implicit: [],
   sites: noSites,
@@ -145,7 +137,6 @@ class Assembly {
       orders.push(...site.orders(homes))
     }
     const implicit = kept?.implicit ?? [...this.#templates.values()]
-    templates = new Map(implicit.map((listener) => [listener.name, listener]))
     const assembled: Listener[] = []
     for (const listener of kept === undefined ? [...stored.listeners, ...implicit] : []) {
       assembled.push(this.#withAdditions(listener))
@@ -159,7 +150,15 @@ class Assembly {
     const operationalState = stored.operationalState?.map((mark) =>
       markOfPool(mark, (name) => this.#sites.get(name)?.site.entry),
     )
-    const document = { ...stored, pools, listeners, sites, ...managed, ...(operationalState && { operationalState }) }
+    const sections: AnyDocument = {
+      ...stored,
+      pools,
+      listeners,
+      sites,
+      ...managed,
+      ...(operationalState && { operationalState }),
+    }
+    const document = sections as ExpandedDocument
     if (Object.isFrozen(stored)) frozen(document)
     return { stored, document, problems: this.#problems, implicit, sites: this.#sites }
   }
@@ -202,7 +201,7 @@ class Assembly {
     const { homes, faults } = this.#homes.of(entry)
     const lasting = (listener: Listener): Listener => {
       if (!this.#homes.implicit.includes(listener)) return listener
-      const known = templates.get(listener.name)
+      const known = this.#previous?.implicit.find(({ name }) => name === listener.name)
       return this.#templates.getOrInsert(listener.name, same(known, listener) ? known! : listener)
     }
     return { homes: homes.map((home) => ({ ...home, listener: lasting(home.listener) })), faults }

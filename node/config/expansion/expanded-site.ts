@@ -133,7 +133,9 @@ export class ExpandedSite {
     const { listener, httpsPort, addresses, main, isCovered } = situation
     const known = this.#placed.get(listener.name)
     const isSameMain = known?.main.port === main.port && known.main.protocol === main.protocol
-    const isSameHome = known?.listener === listener && known.httpsPort === httpsPort && same(known.addresses, addresses)
+    // Revisions that do not descend from each other have equal copies of an implicit listener.
+    const isSameListener = listener.routes.length === 0 ? same(known?.listener, listener) : known?.listener === listener
+    const isSameHome = isSameListener && known?.httpsPort === httpsPort && same(known?.addresses, addresses)
     if (isSameMain && isSameHome && known.isCovered === isCovered) return known
     const faults: Fault[] = []
     const { entry } = this

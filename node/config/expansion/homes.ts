@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import type { Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { AnyDocument, Listener } from '../schema/document.ts'
 import type { Listen } from '../schema/site-routing.ts'
 import type { SiteEntry } from '../schema/site.ts'
 import { isHttp } from '../sites/reach.ts'
@@ -42,13 +42,13 @@ export const homesKey = ({ certificate, listen, listeners, redirectToHttps }: Si
 export class Homes {
   /** In the order in which sites have needed them. */
   readonly implicit: Listener[] = []
-  readonly #document: Pick<ConfigurationDocument, 'vips' | 'listeners'>
+  readonly #document: Pick<AnyDocument, 'vips' | 'listeners'>
   readonly #vipAddresses: ReadonlyMap<string, string>
   readonly #byName: Map<string, Listener>
   /** The listeners that take TCP connections, by address. */
   readonly #byAddress = new Map<string, Listener[]>()
 
-  constructor(document: Pick<ConfigurationDocument, 'vips' | 'listeners'>) {
+  constructor(document: Pick<AnyDocument, 'vips' | 'listeners'>) {
     this.#document = document
     this.#vipAddresses = new Map(document.vips.map(({ name, address }) => [name, address]))
     this.#byName = new Map(document.listeners.map((listener) => [listener.name, listener]))

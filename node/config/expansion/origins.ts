@@ -1,6 +1,6 @@
 /** Finds the part of a site that an object of the expanded document comes from. Pure. */
-import type { ConfigurationDocument, Listener, Problem } from '../schema/document.ts'
-import { expandSites, expansionOf, type Expansion } from './expand.ts'
+import type { ExpandedDocument, Listener, Problem } from '../schema/document.ts'
+import { type Expansion } from './expand.ts'
 import { siteNames } from './expanded-site.ts'
 import { fieldInSite } from './own-pools.ts'
 
@@ -25,10 +25,9 @@ export const sitesOn = ({ sites }: Expansion, { name }: Pick<Listener, 'name'>) 
   [...sites.values()].filter(({ homes }) => homes.some(({ listener }) => listener.name === name))
 
 /** Translates a JSON pointer into the expanded document to one into the stored document. */
-export function storedPointer(stored: ConfigurationDocument, pointer: string): string {
-  const expansion = expansionOf(stored)
-  const { document } = expansion
-  if (document === stored) return pointer
+export function storedPointer(expansion: Expansion, pointer: string): string {
+  const { stored, document } = expansion
+  if (expansion.sites.size === 0) return pointer
   const [, list, key, ...rest] = pointer.split('/')
   const within = ({ index, field }: Origin, steps: readonly string[] = []): string =>
     [`/sites/${index}${field}`, ...steps].join('/')
@@ -71,19 +70,18 @@ export function storedPointer(stored: ConfigurationDocument, pointer: string): s
 
 /** The same items, with their fields in the stored document. */
 export function inStored<Item extends { readonly field?: string }>(
-  stored: ConfigurationDocument,
+  expansion: Expansion,
   items: readonly Item[],
 ): Item[] {
-  return items.map((item) => (item.field === undefined ? item : { ...item, field: storedPointer(stored, item.field) }))
+  return items.map((item) =>
+    item.field === undefined ? item : { ...item, field: storedPointer(expansion, item.field) },
+  )
 }
 
 /** Runs a check that knows only listeners, routes and pools. What several objects of a site share is reported once. */
-export function problemsOfExpanded(
-  stored: ConfigurationDocument,
-  check: (expanded: ConfigurationDocument) => Problem[],
-): Problem[] {
-  const expanded = expandSites(stored)
-  return expanded === stored ? check(stored) : distinctProblems(inStored(stored, check(expanded)))
+export function problemsOfExpanded(expansion: Expansion, check: (expanded: ExpandedDocument) => Problem[]): Problem[] {
+  const problems = check(expansion.document)
+  return expansion.sites.size === 0 ? problems : distinctProblems(inStored(expansion, problems))
 }
 
 export const distinctProblems = (problems: readonly Problem[]): Problem[] => [

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { validateInput } from '../typed.ts'
-import { expandSites } from './expand.ts'
+import { expandedOf } from '../testing/revisions.ts'
 
 test('a path of a wildcard site that goes before a route leaves the rest of the site behind it', (t) => {
   const result = validateInput({
@@ -21,7 +21,7 @@ test('a path of a wildcard site that goes before a route leaves the rest of the 
   })
   if (!result.ok) return t.fail(JSON.stringify(result.problems))
   t.deepEqual(
-    expandSites(result.document).listeners[0]!.routes.map(({ paths }) => paths.join()),
+    expandedOf(result.document).listeners[0]!.routes.map(({ paths }) => paths.join()),
     ['/api/v2', '/api', ''],
   )
 })

@@ -4,12 +4,12 @@
  */
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Listener, Pool, Problem, Route } from '../schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Listener, Pool, Problem, Route } from '../schema/document.ts'
 import type { EntryRoute } from '../schema/site-routing.ts'
 import type { SiteEntry, SitePolicy } from '../schema/site.ts'
 import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
-import { expansionOf, type Expansion } from './expand.ts'
+import { asDeclared, type Expansion } from './expand.ts'
 import { originOf, sitesOn, type Origin } from './origins.ts'
 import { ownPoolsOf, withOwnPool, withoutTarget } from './own-pools.ts'
 import { routingFieldNames, shapes } from './shapes.ts'
@@ -18,13 +18,12 @@ import { commonEnds } from '../values/list-edit.ts'
 
 export type WriteBack =
   | { readonly ok: true; readonly document: ConfigurationDocument }
-  /** Their fields are those of `stored`. */
+  /** Their fields are those of the stored document. */
   | { readonly ok: false; readonly problems: Problem[] }
 
-/** @param edited made from `expandSites(stored)` */
-export function withExpandedEdits(stored: ConfigurationDocument, edited: ConfigurationDocument): WriteBack {
-  const expansion = expansionOf(stored)
-  return expansion.document === stored ? { ok: true, document: edited } : new Edits(expansion, edited).run()
+/** @param edited made from `expansion.document` */
+export function withExpandedEdits(expansion: Expansion, edited: ExpandedDocument): WriteBack {
+  return expansion.sites.size === 0 ? { ok: true, document: asDeclared(edited) } : new Edits(expansion, edited).run()
 }
 
 /**
@@ -90,12 +89,12 @@ function withDifference<Target extends object>(target: Target, old: Fields, next
 
 class Edits {
   readonly #expansion: Expansion
-  readonly #edited: ConfigurationDocument
+  readonly #edited: ExpandedDocument
   /** The next entries of the sites with a target, by name. */
   readonly #entries: Map<string, SiteEntry>
   readonly #problems: Problem[] = []
 
-  constructor(expansion: Expansion, edited: ConfigurationDocument) {
+  constructor(expansion: Expansion, edited: ExpandedDocument) {
     this.#expansion = expansion
     this.#edited = edited
     this.#entries = new Map([...expansion.sites].map(([name, { site }]) => [name, site.entry]))
@@ -113,7 +112,7 @@ class Edits {
     if (this.#problems.length > 0) return { ok: false, problems: this.#problems }
     const keepsAcme = acme !== undefined && (stored.acme !== undefined || !sameValue(acme, shapes.acme))
     const document = {
-      ...without(edited, 'acme'),
+      ...without(asDeclared(edited), 'acme'),
       pools,
       listeners,
       ...(sites && { sites }),

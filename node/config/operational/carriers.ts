@@ -1,6 +1,6 @@
 /** Entries that exist only to hold a state, such as one of `servers`. A file does not have them. Pure. */
-import { expandSites, implicitListeners } from '../expansion/expand.ts'
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import { implicitListeners } from '../expansion/expand.ts'
+import type { ConfigurationDocument, ExpandedDocument, Listener } from '../schema/document.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { freeName, listsAny } from '../sites/route-hosts.ts'
 import { sameValue } from '../values/compare.ts'
@@ -10,6 +10,7 @@ import { isHostName } from '../values/host-name.ts'
 import { isSameListener } from './follow.ts'
 import { keyOf, listAt, valueAt, withValue, type Path } from './paths.ts'
 import { isLeaving, withoutOwner, type Slot, type State } from './states.ts'
+import { Revision } from '../revision/revision.ts'
 
 /** By list: the fields that say what an entry is about. */
 const subjectFields: Readonly<Record<string, readonly string[]>> = {
@@ -51,9 +52,10 @@ export function withCarrier(
   const fields = subjectOf(state.owner)
   const subject = fields && Object.fromEntries(Object.entries(old).filter(([key]) => fields.includes(key)))
   let entry: Fields | undefined = subject
-  if (subject && list.at(-1) === 'sites')
-    entry = servedPart(subject as SitePolicy, expandSites(state.document), expandSites(target))
-  else if (isLeaving(state)) entry = { ...old, name: freeName(keyOf(old), new Set(entries.map(keyOf))) }
+  if (subject && list.at(-1) === 'sites') {
+    const before = new Revision(state.document)
+    entry = servedPart(subject as SitePolicy, before.expanded, before.next(target).expanded)
+  } else if (isLeaving(state)) entry = { ...old, name: freeName(keyOf(old), new Set(entries.map(keyOf))) }
   else if (list.at(-1) === 'listeners') entry = implicitListeners(target).find((one) => isSameListener(one, old))
   else if (list.at(-1) === 'overrides') entry = overrideIn(valueAt(target, list.slice(0, -1)) as Fields, keyOf(old))
   if (entry === undefined || entries.some((one) => keyOf(one) === keyOf(entry))) return undefined
@@ -69,8 +71,8 @@ function overrideIn({ name: source, address }: Fields, name: string): Fields | u
 }
 
 /** The site without the hosts and listeners that the change removes. It follows renamed listeners. */
-function servedPart(site: SitePolicy, before: ConfigurationDocument, after: ConfigurationDocument): Fields | undefined {
-  const isListed = ({ listeners }: ConfigurationDocument, host: string): boolean =>
+function servedPart(site: SitePolicy, before: ExpandedDocument, after: ExpandedDocument): Fields | undefined {
+  const isListed = ({ listeners }: ExpandedDocument, host: string): boolean =>
     listeners.some(({ routes }) => routes.some((route) => listsAny(route, [host.toLowerCase()])))
   const hosts = site.hosts.filter((host) => isListed(after, host) || !isListed(before, host))
   const former = before.listeners.filter(({ name }) => site.listeners?.includes(name))

@@ -3,7 +3,6 @@ import type { ConfigurationDocument } from '../schema/document.ts'
 import type { StateMark } from '../schema/operational-state.ts'
 import { sameValue } from '../values/compare.ts'
 import { isFields, type Fields } from '../values/fields.ts'
-import { expandSites } from '../expansion/expand.ts'
 import { isCarrier } from './carriers.ts'
 import { followState, markAt, slotIn, withStates } from './carry.ts'
 import { followSlot } from './follow.ts'
@@ -21,6 +20,7 @@ import {
   type Slot,
   type State,
 } from './states.ts'
+import { Revision } from '../revision/revision.ts'
 
 /** The document is the one that was read, with edits. The states that they set are operational. */
 interface Edit extends Pick<StateMark, 'author' | 'sinceEpochMs'> {
@@ -54,7 +54,7 @@ export function withIntent(
     )
   }
   // A new cluster takes over the states of a backup, and an object that returns brings its own.
-  const { pools, listeners } = expandSites(origin)
+  const { pools, listeners } = new Revision(origin).expanded
   const isEmpty = pools.length + listeners.length === 0
   const returning = statesOf(draft).filter(
     (state) => isEmpty || (state.declared !== undefined && slotIn(origin, state) === undefined),

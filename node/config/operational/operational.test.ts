@@ -9,6 +9,7 @@ import { withIntent } from './intents.ts'
 import { withValue, type Path } from './paths.ts'
 import { explicitDefaults, withoutFilledSwitches } from './slots.ts'
 import { declaredDocument } from './states.ts'
+import { revisionOf } from '../testing/revisions.ts'
 
 const [a, b] = [1, 2].map((n) => ({ name: `web${n}`, address: `10.0.0.${n}`, port: 80 }))
 const named = { name: 'app', address: 'app.test', port: 80 }
@@ -203,7 +204,7 @@ test('a complete document for a request has only the switches that its file writ
 
 test('the revert of a rename keeps a later drain, and that of a drain conflicts with a later disable', (t) => {
   const renamed = valid(members({ ...a, name: 'one' }, b, named))
-  const reverted = atOnce(revertSteps(start, renamed, edit(renamed, drainPath, 'drain')))
+  const reverted = atOnce(revertSteps(start, renamed, revisionOf(edit(renamed, drainPath, 'drain'))))
   t.deepEqual(reverted.ok && marks(reverted.document), ['pools/shop/members/web1/state drain'])
-  t.false(atOnce(revertSteps(start, drained, edit(drained, drainPath, 'disabled'))).ok)
+  t.false(atOnce(revertSteps(start, drained, revisionOf(edit(drained, drainPath, 'disabled')))).ok)
 })

@@ -2,8 +2,6 @@
 import test from 'ava'
 import { applyDeadlines } from '../../traffic/discovery/deadlines.ts'
 import { mergeDocuments } from '../change/rebase.ts'
-import { effectiveDocument } from '../expansion/effective.ts'
-import { expandSites } from '../expansion/expand.ts'
 import { withExpandedEdits } from '../expansion/write-back.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { validateInput } from '../typed.ts'
@@ -11,6 +9,7 @@ import { withIntent } from './intents.ts'
 import { pathOf, withValue } from './paths.ts'
 import { declaredDocument } from './states.ts'
 import { withoutDefaults } from '../validate.ts'
+import { effectiveOf, expandedOf, revisionOf } from '../testing/revisions.ts'
 
 const [a, b, c, d] = [1, 2, 3, 4].map((n) => ({ name: `web${n}`, address: `10.0.0.${n}`, port: 80 }))
 const shop = {
@@ -34,18 +33,18 @@ const store = (active: ConfigurationDocument, next: object, more = {}) =>
   valid(withIntent(valid(next), active, { kind: 'edit', author: 'olga', sinceEpochMs: ++clock, ...more }))
 /** Sets a field of the expanded document, as the member and listener commands do. */
 function edit(active: ConfigurationDocument, name: string, value: unknown) {
-  const [expanded, cut] = [expandSites(active), name.lastIndexOf('/')]
+  const [expanded, cut] = [expandedOf(active), name.lastIndexOf('/')]
   const edited = withValue(expanded, [...pathOf(expanded, name.slice(0, cut))!, name.slice(cut + 1)], value)
-  return store(active, withExpandedEdits(active, valid(edited)).document)
+  return store(active, withExpandedEdits(revisionOf(active).expansion, valid(edited)).document)
 }
 const apply = (active: ConfigurationDocument, value: object, nowEpochMs = 0) => {
   const { document, explicit } = read(value)
   return valid(withIntent(document, active, { kind: 'file', explicit, nowEpochMs }))
 }
-const marks = (document: ConfigurationDocument) => expandSites(document).operationalState?.map(({ name }) => name) ?? []
+const marks = (document: ConfigurationDocument) => expandedOf(document).operationalState?.map(({ name }) => name) ?? []
 
 const start = valid(file)
-const inRoutes = expandSites(start)
+const inRoutes = expandedOf(start)
 
 for (const [name, value] of [
   ['pools/shop/members/web1/state', 'drain'],
@@ -115,7 +114,7 @@ const nextFile = withShop({ servers: [b, d] })
 const servers = ({ pools }: ConfigurationDocument) =>
   pools[0]!.members.map(({ address, state }) => `${address} ${state}`)
 const servedAt = (document: ConfigurationDocument, nowEpochMs: number) =>
-  servers(applyDeadlines(effectiveDocument(document), nowEpochMs).document)
+  servers(applyDeadlines(effectiveOf(document), nowEpochMs).document)
 
 test('a replaced server drains through a file without it, is not exported, and is gone after its deadline', (t) => {
   t.deepEqual(declaredDocument(switched), valid(nextFile))
@@ -123,7 +122,7 @@ test('a replaced server drains through a file without it, is not exported, and i
   t.deepEqual(apply(switched, switched), switched)
   t.deepEqual(servedAt(switched, before), ['10.0.0.1 drain', '10.0.0.2 enabled', '10.0.0.4 enabled'])
   t.deepEqual(servedAt(switched, after), ['10.0.0.2 enabled', '10.0.0.4 enabled'])
-  t.deepEqual(applyDeadlines(effectiveDocument(switched), after).document.operationalState, [])
+  t.deepEqual(applyDeadlines(effectiveOf(switched), after).document.operationalState, [])
   const disabled = store(switched, withShop({ servers: [{ ...a, state: 'disabled' }, b, d] }))
   t.deepEqual([servedAt(disabled, before), declaredDocument(disabled)], [servedAt(switched, after), valid(nextFile)])
   const third = withShop({ servers: [b, c] })
@@ -134,7 +133,7 @@ test('a replaced server drains through a file without it, is not exported, and i
 test('a replaced server keeps draining if the file gives its name to another, or moves its pool', (t) => {
   for (const next of [
     withShop({ servers: [b, { ...d, name: a!.name }] }),
-    withoutDefaults(expandSites(valid(nextFile))),
+    withoutDefaults(expandedOf(valid(nextFile))),
   ])
     t.deepEqual(servedAt(apply(switched, next), before), servedAt(switched, before))
 })

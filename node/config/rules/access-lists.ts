@@ -1,10 +1,10 @@
 /** Finds access lists by name. With a list per listener, searching the document for each would be quadratic. */
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { AnyDocument } from '../schema/document.ts'
 
 const indexes = new WeakMap<object, ReadonlyMap<string, readonly string[]>>()
 
 /** The prefixes of a list of a valid document. */
-export function prefixesOfList({ accessLists }: ConfigurationDocument, name: string): readonly string[] {
+export function prefixesOfList({ accessLists }: AnyDocument, name: string): readonly string[] {
   if (accessLists === undefined) return []
   return (
     indexes

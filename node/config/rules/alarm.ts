@@ -1,10 +1,10 @@
 /** Validates alarm destinations, beyond what the schema checks. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { ExpandedDocument } from '../schema/document.ts'
 import { claimName } from './unique-names.ts'
 
-export function checkAlarms({ alarms }: ConfigurationDocument, out: ProblemList): void {
+export function checkAlarms({ alarms }: ExpandedDocument, out: ProblemList): void {
   if (alarms === undefined) return
   const seen = new Map<string, string>()
   for (const kind of ['webhooks', 'mail', 'syslog'] as const) {

@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { durationMs } from '../values/duration.ts'
-import type { ConfigurationDocument, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Pool } from '../schema/document.ts'
 import { checkTemplate } from './templates.ts'
 
 /** Validates a pool's hash and weight settings. `field` is the JSON pointer of the pool. */
@@ -36,7 +36,7 @@ export function checkPoolBalance(pool: Pool, field: string, out: ProblemList): v
 }
 
 /** Refuses pools that hash on part of an HTTP request, if a listener that uses them does not parse HTTP. */
-export function checkHashedInput({ pools, listeners }: ConfigurationDocument, out: ProblemList): void {
+export function checkHashedInput({ pools, listeners }: ExpandedDocument, out: ProblemList): void {
   const hashing = new Map(
     pools
       .filter(({ balance, hash }) => balance === 'hash' && hash !== undefined && hash.on !== 'source')

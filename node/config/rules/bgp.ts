@@ -5,10 +5,10 @@ import { familyOf, kindOf } from '../values/address.ts'
 import type { Bgp, BgpNeighbor } from '../schema/bgp.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { durationMs } from '../values/duration.ts'
-import type { ConfigurationDocument, Problem, Vip } from '../schema/document.ts'
+import type { ExpandedDocument, Problem, Vip } from '../schema/document.ts'
 import { addressKinds } from './wording.ts'
 
-export function checkBgp(document: ConfigurationDocument, out: ProblemList): void {
+export function checkBgp(document: ExpandedDocument, out: ProblemList): void {
   const { bgp } = document
   for (const [index, vip] of document.vips.entries())
     if (vip.mode === 'active-active') checkVip(vip, bgp, `/vips/${index}`, out)
@@ -54,7 +54,7 @@ function checkVip(
   }
 }
 
-function checkNeighbor(document: ConfigurationDocument, neighbor: BgpNeighbor, index: number, out: ProblemList): void {
+function checkNeighbor(document: ExpandedDocument, neighbor: BgpNeighbor, index: number, out: ProblemList): void {
   const field = `/bgp/neighbors/${index}`
   const { address, interface: device, nodes } = neighbor
   if (address === undefined) {
@@ -116,7 +116,7 @@ function unique(
  * §9.1.2).
  * @param current the applied document; a problem that it already has does not block other changes
  */
-export function prependProblems(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+export function prependProblems(document: ExpandedDocument, current?: ExpandedDocument): Problem[] {
   const known = new Set(current === undefined ? [] : internalPrepends(current).map(({ key }) => key))
   return internalPrepends(document)
     .filter(({ key }) => !known.has(key))
@@ -133,7 +133,7 @@ interface InternalPrepend {
   readonly localAs: number
 }
 
-function internalPrepends({ bgp }: ConfigurationDocument): InternalPrepend[] {
+function internalPrepends({ bgp }: ExpandedDocument): InternalPrepend[] {
   if (bgp === undefined) return []
   return (bgp.nodes ?? []).flatMap(({ name, prepend = 0, localAs = bgp.localAs }, index) => {
     if (prepend === 0) return []

@@ -1,6 +1,6 @@
 /** Lets rules skip the routes that the previous revision has proven valid. */
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../schema/document.ts'
 import type { Fields } from '../values/fields.ts'
 import { same } from '../values/same.ts'
 import { commonEnds } from '../values/list-edit.ts'
@@ -17,11 +17,7 @@ export function recordChangedRoutes(listener: Fields, before: Fields, out: Probl
 }
 
 /** Records which objects of an expanded document its valid predecessor has too. */
-export function recordUnchangedParts(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-  out: ProblemList,
-): void {
+export function recordUnchangedParts(before: ExpandedDocument, after: ExpandedDocument, out: ProblemList): void {
   const record = (old: readonly object[] = [], next: readonly object[] = []): void => {
     const { head, tail } = commonEnds(old, next)
     const middle = new Set(old.slice(head, old.length - tail))

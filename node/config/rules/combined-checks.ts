@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, HealthCheck, Member, Pool, Route } from '../schema/document.ts'
+import type { ExpandedDocument, HealthCheck, Member, Pool, Route } from '../schema/document.ts'
 import { isHostName, isServiceName } from '../values/host-name.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
 import { checkActiveHealth } from './health.ts'
@@ -78,7 +78,7 @@ const hasFixedMembers = ({ members, discover = [] }: Pool): boolean =>
 const healthMatchesOf = matchFinder(({ poolHealth }) => poolHealth !== undefined)
 
 /** Validates `trackPool` and `match.poolHealth`. Unchanged objects are included, as what they name may have changed. */
-export function* checkHealthReferences({ pools, listeners }: ConfigurationDocument, out: ProblemList): Steps {
+export function* checkHealthReferences({ pools, listeners }: ExpandedDocument, out: ProblemList): Steps {
   let byName: Map<string, Pool> | undefined
   const find = (name: string, field: string): Pool | undefined => {
     byName ??= new Map(pools.map((pool) => [pool.name, pool]))

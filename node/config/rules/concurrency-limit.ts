@@ -1,9 +1,9 @@
 /** Validates a pool's concurrency limit, beyond what the schema checks. */
 import { concurrencyMessages } from '../../../messages/en/concurrency.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { ExpandedDocument, Listener } from '../schema/document.ts'
 
-export function checkConcurrencyLimits({ pools, listeners }: ConfigurationDocument, out: ProblemList): void {
+export function checkConcurrencyLimits({ pools, listeners }: ExpandedDocument, out: ProblemList): void {
   if (pools.every((pool) => pool.concurrencyLimit === undefined)) return
   const isHttp = ({ protocol }: Listener): boolean => protocol === 'http' || protocol === 'https'
   const ofHttp = new Set(listeners.filter(isHttp).flatMap(poolsOf))

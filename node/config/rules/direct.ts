@@ -3,7 +3,7 @@ import { directMessages } from '../../../messages/en/direct.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { isGiven } from '../schema/base/parts.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import { Listener, type ConfigurationDocument, type Pool, type Vip } from '../schema/document.ts'
+import { Listener, type ExpandedDocument, type Pool, type Vip } from '../schema/document.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import { isHostName } from '../values/host-name.ts'
 import { proxyOnlyListenerFields, proxyOnlyPoolFields } from './proxy-only.ts'
@@ -32,7 +32,7 @@ function capturesResponses(direct: Listener, { forward, transparent, vip, protoc
   return forward === 'nat' && transparent !== true && vip === direct.vip && protocol === direct.protocol
 }
 
-export function checkDirect({ listeners, pools, vips }: ConfigurationDocument, out: ProblemList): void {
+export function checkDirect({ listeners, pools, vips }: ExpandedDocument, out: ProblemList): void {
   let attached: { readonly name: string; readonly other: string } | undefined
   for (const [index, listener] of listeners.entries()) {
     const field = `/listeners/${index}`

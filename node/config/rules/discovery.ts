@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { sourceLimits, type Discovery, type DiscoverySource } from '../schema/discovery.ts'
-import type { ConfigurationDocument, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Pool } from '../schema/document.ts'
 import { checkNetwork } from '../values/cidr.ts'
 import { checkOverrides, dnsKey, hostNamesOf } from './dns.ts'
 import { unknownName } from './wording.ts'
@@ -30,16 +30,10 @@ export const resultKeysOf = perPart(({ name, discover = [] }: Pool) =>
   discover.map((source) => resultKey(name, source)),
 )
 
-/** Each batch of results needs the keys, and a large site has hundreds of batches. */
-const knownKeys = new WeakMap<ConfigurationDocument, ReadonlySet<string>>()
-
 /** The keys of all discovery results that a document uses. */
-export function discoveryKeysOf(document: ConfigurationDocument): ReadonlySet<string> {
-  const known = knownKeys.get(document)
-  if (known !== undefined) return known
+export function discoveryKeysOf(document: ExpandedDocument): ReadonlySet<string> {
   const keys = new Set([...hostNamesOf(document)].map(dnsKey))
   for (const [, pool] of entriesWith(document.pools, 'discover')) for (const key of resultKeysOf(pool)) keys.add(key)
-  knownKeys.set(document, keys)
   return keys
 }
 
@@ -57,7 +51,7 @@ export const queryFields = [
 
 /** Returns the changed pools' sources of one type, and reports their missing and unsupported fields. */
 export function checkedSources(
-  { pools }: ConfigurationDocument,
+  { pools }: ExpandedDocument,
   type: DiscoverySource['type'],
   { required, optional }: { readonly required: readonly Field[]; readonly optional: readonly Field[] },
   out: ProblemList,
@@ -80,7 +74,7 @@ export function checkedSources(
   return found
 }
 
-export function checkDiscovery(document: ConfigurationDocument, out: ProblemList): void {
+export function checkDiscovery(document: ExpandedDocument, out: ProblemList): void {
   const { discovery, pools } = document
   if (discovery !== undefined) checkConnections(discovery, out)
   checkedSources(document, 'registration', { required: [], optional: ['maxTtl', 'maxMembers', 'networks'] }, out)

@@ -5,7 +5,7 @@ import type { ProblemList } from '../schema/complete.ts'
 import { discoveryLimits } from '../schema/dns.ts'
 import { durationMs } from '../values/duration.ts'
 import { configuredNameOf, isHostName, isServiceName } from '../values/host-name.ts'
-import type { ConfigurationDocument, Member, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Member, Pool, Sections } from '../schema/document.ts'
 import { addressKinds } from './wording.ts'
 import { perPart, entriesWhere } from '../values/per-part.ts'
 
@@ -16,14 +16,14 @@ export const hasNamedMembers = perPart(({ members }: Pool) => members.some(({ ad
 const poolsWithNames = entriesWhere(hasNamedMembers)
 
 /** The distinct DNS names of all members. */
-export function hostNamesOf({ pools }: Pick<ConfigurationDocument, 'pools'>): Set<string> {
+export function hostNamesOf({ pools }: Sections<ExpandedDocument, 'pools'>): Set<string> {
   const names = new Set<string>()
   for (const [, { members }] of poolsWithNames(pools))
     for (const { address } of members) if (isHostName(address)) names.add(address)
   return names
 }
 
-export function checkDns(document: ConfigurationDocument, out: ProblemList): void {
+export function checkDns(document: ExpandedDocument, out: ProblemList): void {
   for (const [index, pool] of document.pools.entries()) {
     if (out.unchanged.has(pool)) continue
     for (const [position, member] of pool.members.entries()) {

@@ -3,9 +3,9 @@ import ipaddr from 'ipaddr.js'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { ExpandedDocument } from '../schema/document.ts'
 
-export function checkVipAnnouncements({ vips }: ConfigurationDocument, out: ProblemList): void {
+export function checkVipAnnouncements({ vips }: ExpandedDocument, out: ProblemList): void {
   const byMac = new Map<string, string>()
   for (const [index, vip] of vips.entries()) {
     for (const name of ['detectDuplicates', 'virtualMac'] as const) {

@@ -2,7 +2,7 @@
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Problem } from '../schema/document.ts'
 import type { ConfiguredPort } from '../values/port-use.ts'
 
 export interface FieldLevel {
@@ -32,22 +32,22 @@ export type ProblemsOf = (value: unknown) => readonly Problem[]
 
 export interface FeatureRules {
   /** Cross-field checks. A stricter one needs a step in `../format/migrate.ts` that repairs stored documents. */
-  readonly check: (document: ConfigurationDocument, out: ProblemList) => void
+  readonly check: (document: ExpandedDocument, out: ProblemList) => void
   /** More of the same, where they may take long. */
-  readonly checkInSteps?: (document: ConfigurationDocument, out: ProblemList) => Steps
+  readonly checkInSteps?: (document: ExpandedDocument, out: ProblemList) => Steps
   /** Checks that reject only newly submitted documents, and warn for stored ones. `current` is the active one. */
-  readonly submissionErrors?: (document: ConfigurationDocument, current?: ConfigurationDocument) => Problem[]
+  readonly submissionErrors?: (document: ExpandedDocument, current?: ExpandedDocument) => Problem[]
   /** Does the slow part of `submissionErrors` ahead, and caches it. */
-  readonly prepareSubmission?: (document: ConfigurationDocument) => Steps
+  readonly prepareSubmission?: (document: ExpandedDocument) => Steps
   /** As `submissionErrors`, for settings from which objects are derived later: it can validate samples of those. */
-  readonly derivedErrors?: (document: ConfigurationDocument, problemsOf: ProblemsOf) => Problem[]
-  readonly warnings?: (document: ConfigurationDocument) => Problem[]
+  readonly derivedErrors?: (document: ExpandedDocument, problemsOf: ProblemsOf) => Problem[]
+  readonly warnings?: (document: ExpandedDocument) => Problem[]
   /** The memory that its settings take on each node when they are fully used. */
-  readonly memory?: (document: ConfigurationDocument, workers: number) => MemoryNeed[]
+  readonly memory?: (document: ExpandedDocument, workers: number) => MemoryNeed[]
   /** The ports that its settings open on a node. A change is refused if they collide with others. */
-  readonly ports?: (document: ConfigurationDocument, node: NodeHost) => ConfiguredPort[]
+  readonly ports?: (document: ExpandedDocument, node: NodeHost) => ConfiguredPort[]
   /** The settings that `haechi run` refuses, because they need a cluster. */
-  readonly standaloneErrors?: (document: ConfigurationDocument) => Problem[]
+  readonly standaloneErrors?: (document: ExpandedDocument) => Problem[]
   /** For each listener protocol of this feature, why the API cannot send a test request to such a listener. */
   readonly notTestable?: Readonly<Record<string, Message>>
   /** The cluster command level needed by new values of existing fields. New fields set `level` in their schema. */

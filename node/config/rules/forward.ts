@@ -4,14 +4,14 @@ import type { Message } from '../../../messages/message.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { isHostName } from '../values/host-name.ts'
-import type { ConfigurationDocument, Pool, Vip } from '../schema/document.ts'
+import type { ExpandedDocument, Pool, Vip } from '../schema/document.ts'
 import { proxyOnlyListenerFields, proxyOnlyPoolFields } from './proxy-only.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
 
 /** The most members in a NAT pool, which bounds the kernel's weighted lookup table. */
 export const maxForwardMembers = 256
 
-export function checkForwarding({ listeners, pools, vips }: ConfigurationDocument, out: ProblemList): void {
+export function checkForwarding({ listeners, pools, vips }: ExpandedDocument, out: ProblemList): void {
   for (const [index, listener] of listeners.entries()) {
     if (listener.forward !== 'nat') continue
     const field = `/listeners/${index}`

@@ -1,13 +1,13 @@
 /** Validates VIP groups: every group setting must have an effect. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { ExpandedDocument } from '../schema/document.ts'
 import { nearest, withSuggestion } from '../values/suggest.ts'
 
 /** The name of the implicit group of all VIPs that have no other. */
 const reserved = 'default'
 
-export function checkGroups({ vips, failover }: ConfigurationDocument, out: ProblemList): void {
+export function checkGroups({ vips, failover }: ExpandedDocument, out: ProblemList): void {
   const names = new Set<string>()
   for (const [index, { group, mode }] of vips.entries()) {
     if (group !== undefined && mode !== 'active-passive')

@@ -7,7 +7,7 @@ import { checkNetwork } from '../values/cidr.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { portLimits } from '../schema/layer4.ts'
 import { isGiven, restrictedFields } from '../schema/base/parts.ts'
-import { documentLimits, Listener, type ConfigurationDocument, type Pool } from '../schema/document.ts'
+import { documentLimits, Listener, type ExpandedDocument, type Pool } from '../schema/document.ts'
 import { hasHttp3 } from './http3.ts'
 import { maySharePort } from './shared-ports.ts'
 import { readsRdp } from './persistence.ts'
@@ -140,7 +140,7 @@ function checkDatagramPool(pool: Pool | undefined, at: string, out: ProblemList)
  * Refuses listeners that share an address and port. `0.0.0.0` takes the port on every IPv4 address, and `::` on every
  * address of both families (a dual-stack socket). A wildcard and a specific address can coexist if both `maySharePort`.
  */
-export function checkPorts(document: ConfigurationDocument, out: ProblemList): void {
+export function checkPorts(document: ExpandedDocument, out: ProblemList): void {
   // An unknown VIP, and an address that the same listener already has, are reported in `listener-places.ts`.
   const sockets = document.listeners.flatMap((listener, index) =>
     [...new Set(addressesOf(listener, document))]

@@ -5,7 +5,7 @@ import { checkNetwork } from '../values/cidr.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { limitsOfLimits, type RateLimit } from '../schema/base/limits.ts'
 import type { HeaderEdits } from '../schema/base/headers.ts'
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { ExpandedDocument, Listener } from '../schema/document.ts'
 import { checkConcurrencyLimits } from './concurrency-limit.ts'
 import { proxyRequestHeaders } from './route.ts'
 import { unknownName } from './wording.ts'
@@ -36,7 +36,7 @@ const countRouteLimits = perPart(
   ({ routes }: Listener) => routes.filter(({ rateLimit }) => rateLimit !== undefined).length,
 )
 
-export function checkLimits(document: ConfigurationDocument, out: ProblemList): void {
+export function checkLimits(document: ExpandedDocument, out: ProblemList): void {
   checkQueues(document, out)
   checkConcurrencyLimits(document, out)
   const lists = new Set(document.accessLists?.map(({ name }) => name))
@@ -60,7 +60,7 @@ export function checkLimits(document: ConfigurationDocument, out: ProblemList): 
   }
 }
 
-export function* checkAccessLists(document: ConfigurationDocument, out: ProblemList): Steps {
+export function* checkAccessLists(document: ExpandedDocument, out: ProblemList): Steps {
   const seen = new Map<string, number>()
   let prefixes = 0
   for (const [index, list] of (document.accessLists ?? []).entries()) {
@@ -89,7 +89,7 @@ export function* checkAccessLists(document: ConfigurationDocument, out: ProblemL
 }
 
 /** Refuses a queue in a pool without any connection limit, because no request would ever wait in it. */
-function checkQueues({ pools }: ConfigurationDocument, out: ProblemList): void {
+function checkQueues({ pools }: ExpandedDocument, out: ProblemList): void {
   for (const [index, { queue, maxConnections, members, discover = [] }] of pools.entries()) {
     if (
       queue === undefined ||

@@ -5,6 +5,7 @@ import { validateInput } from '../typed.ts'
 import { checkDocument } from '../validate.ts'
 import { frozen } from '../values/frozen.ts'
 import { countPatterns } from './pattern-count.ts'
+import { revisionOf } from '../testing/revisions.ts'
 
 const written = (listener: object, rest: object = {}): object => ({
   pools: [{ name: 'web' }],
@@ -23,7 +24,7 @@ const fieldsOf = (problems: readonly { field: string }[]): string[] =>
 
 function refused(listener: object, rest?: object): string[] {
   const result = validateInput(written(listener, rest))
-  return fieldsOf(result.ok ? submissionErrors(result.document) : result.problems)
+  return fieldsOf(result.ok ? submissionErrors(revisionOf(result.document)) : result.problems)
 }
 
 const onRoute = (route: object): object => ({ routes: [{ name: 'a', pool: 'web', ...route }] })
@@ -88,7 +89,7 @@ test('removing the rule that sets a variable is refused for an unchanged route o
   const rest = { maps: [{ name: 'm', key: '${var.a}' }] }
   const result = checkDocument(
     written(onRoute(testsA), rest),
-    frozen(valid({ rules: [setsA], ...onRoute(testsA) }, rest)),
+    revisionOf(frozen(valid({ rules: [setsA], ...onRoute(testsA) }, rest))),
   )
   t.deepEqual(result.ok || fieldsOf(result.problems), ['routes/0/match/values/0/value', '/maps/0/key'])
 })
@@ -126,7 +127,7 @@ test('an unreachable rule and a reroute loop get warnings', (t) => {
   const rules = [{ setPath: { value: '/a/b' }, next: 'reroute' }]
   t.deepEqual(refused({ rules }), ['rules/0/next'])
   const document = valid({ rules: [{ stop: true }, deny], ...onRoute({ paths: ['/a'], rules }) })
-  t.deepEqual(fieldsOf(warningsOf(document)), ['rules/1', 'routes/0/rules'])
+  t.deepEqual(fieldsOf(warningsOf(revisionOf(document))), ['rules/1', 'routes/0/rules'])
 })
 
 test('a rule cannot change an identity header of its authentication', (t) => {

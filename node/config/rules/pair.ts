@@ -5,9 +5,9 @@ import { coded, type Message } from '../../../messages/message.ts'
 import type { Membership } from '../../../consensus/core/types.ts'
 import { kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Problem } from '../schema/document.ts'
 
-export function checkPair({ vips, failover }: ConfigurationDocument, out: ProblemList): void {
+export function checkPair({ vips, failover }: ExpandedDocument, out: ProblemList): void {
   const { pair, gateway } = failover ?? {}
   if (gateway !== undefined) {
     if (pair === undefined) out.add('/failover/gateway', rulesMessages.gatewayNeedsPair())

@@ -1,5 +1,5 @@
 /** Counts the regular expressions that `maxPatterns` limits. */
-import type { ConfigurationDocument, Listener, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Pool } from '../schema/document.ts'
 import { patternsOfCheck } from './protocol-check.ts'
 import { patternsOfEdits, patternsOfRoute, patternsOfRules } from './route.ts'
 import { perPart } from '../values/per-part.ts'
@@ -26,13 +26,13 @@ const inSite = perPart((site: SitePolicy) =>
 )
 
 /** Counts in new routes with rules, so that `countPatterns` does not block the thread. */
-export function* prepareCount({ listeners }: ConfigurationDocument, out: ProblemList): Steps {
+export function* prepareCount({ listeners }: ExpandedDocument, out: ProblemList): Steps {
   for (const listener of listeners)
     for (const [, route] of routesToCheck(listener, out))
       if ((route.rules ?? route.responseRules) !== undefined) yield void inRoute(route)
 }
 
-export function countPatterns({ pools, listeners, sites = [] }: ConfigurationDocument): number {
+export function countPatterns({ pools, listeners, sites = [] }: ExpandedDocument): number {
   return (
     pools.reduce((sum, pool) => sum + inPool(pool), 0) +
     listeners.reduce((sum, one) => sum + inListener(one), 0) +

@@ -6,9 +6,9 @@ import { isGiven } from '../schema/base/parts.ts'
 import { InsertedCookie, Persistence } from '../schema/persistence.ts'
 import { durationMs } from '../values/duration.ts'
 import { poolsOfRoute } from './route.ts'
-import type { ConfigurationDocument, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Pool } from '../schema/document.ts'
 
-export function checkPersistence(document: ConfigurationDocument, out: ProblemList): void {
+export function checkPersistence(document: ExpandedDocument, out: ProblemList): void {
   const firstOfGroup = new Map<string, Pool>()
   for (const [index, pool] of document.pools.entries()) {
     const { persistence } = pool
@@ -91,7 +91,7 @@ function checkFields(persistence: Persistence, field: string, out: ProblemList):
 }
 
 /** Persistence by cookie or header needs an HTTP listener, and RDP needs a tcp listener. */
-function checkListeners(document: ConfigurationDocument, out: ProblemList): void {
+function checkListeners(document: ExpandedDocument, out: ProblemList): void {
   let pools: Map<string, Pool> | undefined
   const rdpPools = new Set(document.pools.filter(readsRdp).map(({ name }) => name))
   for (const [index, listener] of document.listeners.entries()) {

@@ -1,5 +1,5 @@
 /** The pools that routes reach through their `poolMap`. */
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Listener } from '../schema/document.ts'
 import { poolsOfRoute } from './route.ts'
 
 type PoolMap = NonNullable<ConfigurationDocument['maps']>[number]
@@ -17,10 +17,7 @@ export function poolsOfMap(map: PoolMap): ReadonlyMap<string, number> {
 }
 
 /** Every pool that these routes may send to, by name or through a map. */
-export function poolsOfRoutes(
-  routes: Listener['routes'],
-  { maps = [] }: Pick<ConfigurationDocument, 'maps'>,
-): string[] {
+export function poolsOfRoutes(routes: Listener['routes'], { maps = [] }: Pick<ExpandedDocument, 'maps'>): string[] {
   return [...routes.flatMap(poolsOfRoute), ...mappedPools(routes, maps)]
 }
 

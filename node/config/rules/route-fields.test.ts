@@ -5,6 +5,7 @@ import { annotationsOf } from '../schema/base/parts.ts'
 import { Route } from '../schema/route.ts'
 import { warningsOf } from '../submission/submission.ts'
 import { validateDocument } from '../validate.ts'
+import { revisionOf } from '../testing/revisions.ts'
 
 const redirect = { redirect: { host: 'new.example' } }
 const respond = { respond: { contentType: 'text/html', body: 'Some text that repeats. '.repeat(600) } }
@@ -31,7 +32,7 @@ const documentWith = (route: object, listener: object = {}): object => ({
 /** The errors or else the warnings, each with its field below the route. */
 function verdictOf(route: object, listener?: object): string {
   const result = validateDocument(documentWith(route, listener))
-  const problems = result.ok ? warningsOf(result.document) : result.problems
+  const problems = result.ok ? warningsOf(revisionOf(result.document)) : result.problems
   return problems
     .map(({ field, message }) => `${result.ok ? 'warning' : 'error'} ${field.split('/routes/0/')[1]}: ${message}`)
     .join('\n')
@@ -126,7 +127,7 @@ test('the warning about a guard is not crowded out by the limit of 100 warnings'
   const result = validateDocument(
     documentWith({}, { routes: [...routes, { name: 'last', hosts: ['a.example'], ...redirect, ...auth }] }),
   )
-  t.is(result.ok && warningsOf(result.document)[0]!.field, '/listeners/0/routes/120/auth')
+  t.is(result.ok && warningsOf(revisionOf(result.document))[0]!.field, '/listeners/0/routes/120/auth')
 })
 
 test('a filter that is turned off gets no warning', (t) => {

@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { annotationsOf } from '../schema/base/parts.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Problem } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Problem, Sections } from '../schema/document.ts'
 import { Route } from '../schema/route.ts'
 import { guardFields } from '../values/guard-fields.ts'
 import { isEnabled } from '../values/guards.ts'
@@ -46,7 +46,7 @@ function refusalOf(name: string, kind: RouteKind, { protocol }: Listener): Messa
 }
 
 /** Refuses the unused fields, other than those that already have a problem. */
-export function checkRouteFields({ listeners }: ConfigurationDocument, out: ProblemList): void {
+export function checkRouteFields({ listeners }: ExpandedDocument, out: ProblemList): void {
   for (const [i, listener] of listeners.entries())
     for (const [j, route] of routesToCheck(listener, out)) {
       const kind = declaredKindOf(listener.protocol, route)
@@ -69,7 +69,7 @@ const idleRoutes = entriesWhere((route: Route) => idleFieldsOf(route).length > 0
 
 /** A warning for each field without effect, unless `causeOf` gives no message. Skipped guards come first. */
 export function idleRouteFields(
-  { listeners }: Pick<ConfigurationDocument, 'listeners'>,
+  { listeners }: Sections<ExpandedDocument, 'listeners'>,
   causeOf: (field: string, kind: RouteKind, route: Route) => Message | undefined = idleCauseOf,
 ): Problem[] {
   const problems = listeners.flatMap(({ protocol, routes }, i) =>

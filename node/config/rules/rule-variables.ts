@@ -2,7 +2,7 @@
 import { orderedRuleMessages } from '../../../messages/en/ordered-rules.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../schema/document.ts'
 import { mayReroute, rulesOf } from '../schema/rule-parts.ts'
 import { entriesWhere, perPart } from '../values/per-part.ts'
 import { ruleLimits } from '../values/rule-limits.ts'
@@ -38,7 +38,7 @@ function phaseOf(field: string): number {
 
 /** Makes a function that checks a variable's name in the template at `field`. */
 export function variableChecker(
-  { listeners }: ConfigurationDocument,
+  { listeners }: ExpandedDocument,
   out: ProblemList,
 ): (name: string, field: string) => void {
   const all = listeners.map(variablesOf)
@@ -51,7 +51,7 @@ export function variableChecker(
   }
 }
 
-export function* checkRuleVariables(document: ConfigurationDocument, out: ProblemList): Steps {
+export function* checkRuleVariables(document: ExpandedDocument, out: ProblemList): Steps {
   for (const [index, listener] of document.listeners.entries()) {
     const count = variablesOf(listener).size
     if (count > ruleLimits.variables)

@@ -4,7 +4,7 @@ import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import { documentLimits, type ConfigurationDocument, type Listener } from '../schema/document.ts'
+import { documentLimits, type ExpandedDocument, type Listener } from '../schema/document.ts'
 import { checkAlarms } from './alarm.ts'
 import { checkBgp } from './bgp.ts'
 import { checkHashedInput, checkPoolBalance } from './balance.ts'
@@ -46,10 +46,10 @@ import { addressesOf, placeFieldsOf, placesOf } from '../values/listener-address
 import { checkPlaces } from './listener-places.ts'
 
 /** A validation rule. A slow one is a generator, so that a large document does not block the event loop. */
-type Rule = (document: ConfigurationDocument, out: ProblemList) => Steps | void
+type Rule = (document: ExpandedDocument, out: ProblemList) => Steps | void
 
 /** Adds a problem for every rule that the document breaks. `text` is its canonical text. */
-export function* checkSemantics(document: ConfigurationDocument, text: string, out: ProblemList): Steps {
+export function* checkSemantics(document: ExpandedDocument, text: string, out: ProblemList): Steps {
   const rules: readonly Rule[] = [
     uniqueNames,
     prepareCount,
@@ -97,7 +97,7 @@ function unique(items: readonly { readonly name: string }[], field: string, kind
   }
 }
 
-function uniqueNames(document: ConfigurationDocument, out: ProblemList): void {
+function uniqueNames(document: ExpandedDocument, out: ProblemList): void {
   unique(document.vips, '/vips', rulesMessages.vip(), out)
   if (!out.hasSameRouting) unique(document.pools, '/pools', rulesMessages.pool(), out)
   if (!out.hasSameSiteHosts) unique(document.sites ?? [], '/sites', siteRuleMessages.kind(), out)
@@ -108,7 +108,7 @@ function uniqueNames(document: ConfigurationDocument, out: ProblemList): void {
     if (!out.unchanged.has(listener)) unique(listener.routes, `/listeners/${index}/routes`, rulesMessages.route(), out)
 }
 
-function limits(document: ConfigurationDocument, text: string, out: ProblemList): void {
+function limits(document: ExpandedDocument, text: string, out: ProblemList): void {
   if (document.pools.length > documentLimits.pools)
     out.add('/pools', configMessages.tooManyEntries({ max: documentLimits.pools, length: document.pools.length }))
   const members = document.pools.reduce((sum, pool) => sum + pool.members.length, 0)
@@ -150,7 +150,7 @@ function checkAddress(address: string, field: string, wildcard: boolean, out: Pr
   out.add(field, rulesMessages.notOneHost({ address, kind: addressKinds[kind] }))
 }
 
-function checkVips(document: ConfigurationDocument, out: ProblemList): void {
+function checkVips(document: ExpandedDocument, out: ProblemList): void {
   const byAddress = new Map<string, string>()
   for (const [index, vip] of document.vips.entries()) {
     const field = `/vips/${index}`
@@ -165,7 +165,7 @@ function checkVips(document: ConfigurationDocument, out: ProblemList): void {
   }
 }
 
-function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
+function* checkPools(document: ExpandedDocument, out: ProblemList): Steps {
   yield* checkHealthReferences(document, out)
   for (const [index, pool] of document.pools.entries()) {
     if (out.unchanged.has(pool)) continue
@@ -208,7 +208,7 @@ function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
   }
 }
 
-function* checkListeners(document: ConfigurationDocument, out: ProblemList): Steps {
+function* checkListeners(document: ExpandedDocument, out: ProblemList): Steps {
   const vips = {
     addressByName: new Map(document.vips.map(({ name, address }) => [name, address])),
     nameByAddress: new Map(document.vips.map(({ name, address }) => [address, name])),
@@ -268,7 +268,7 @@ interface Hop {
  * until the ports ran out. A wildcard listener matches the loopback addresses and VIPs of its family. Loops through a
  * node's own address cannot be detected, because those addresses are not in the document.
  */
-function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
+function checkLoops(document: ExpandedDocument, out: ProblemList): void {
   const local = new Set(document.vips.map(({ address }) => address))
   const own = new Set(document.listeners.flatMap((listener) => addressesOf(listener, document)))
   const hasWildcard = own.has('0.0.0.0') || own.has('::')

@@ -1,5 +1,5 @@
 /** A wildcard listener beside listeners on specific addresses of the same TCP port. Pure. */
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { EffectiveDocument, Listener } from '../schema/document.ts'
 import { isWildcard } from '../values/address.ts'
 import { disabledListenersOf } from '../schema/effective.ts'
 import { hasHttp3 } from './http3.ts'
@@ -23,7 +23,7 @@ export function maySharePort(listener: Listener, address: string): boolean {
 }
 
 /** The destinations that a wildcard listener must leave to other listeners, even to disabled ones. */
-export function reservedPortsOf(listener: Listener, document: ConfigurationDocument): ReservedPorts[] {
+export function reservedPortsOf(listener: Listener, document: EffectiveDocument): ReservedPorts[] {
   const wildcard = wildcardOf(listener)
   const reserved: ReservedPorts[] = []
   if (wildcard === undefined || !maySharePort(listener, wildcard)) return reserved

@@ -28,7 +28,7 @@ export function checkSiteRouting(expansion: Expansion, out: ProblemList): void {
       for (const [owner, at] of [[site, field] as const, ...pathsOf(site, field)])
         for (const name of givenIn(owner, routingFieldNames)) out.add(`${at}/${name}`, siteRuleMessages.needsTarget())
   }
-  if (expansion.document === expansion.stored) return
+  if (expansion.sites.size === 0) return
   for (const problem of expansion.problems) if (!out.full) out.problems.push(problem)
   checkRedirectedHosts(sites, out)
   checkDerivedNames(expansion, out)

@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { ExpandedDocument, Listener } from '../schema/document.ts'
 import type { StateMark } from '../schema/operational-state.ts'
 import { partsOfSite, type SitePart } from '../schema/site-parts.ts'
 import type { SitePolicy } from '../schema/site.ts'
@@ -17,7 +17,7 @@ import { unknownName } from './wording.ts'
 
 const sitesPerStep = 256
 
-export function* checkSites({ sites, listeners, operationalState }: ConfigurationDocument, out: ProblemList): Steps {
+export function* checkSites({ sites, listeners, operationalState }: ExpandedDocument, out: ProblemList): Steps {
   if (sites === undefined) return
   if (!out.hasSameSiteHosts) yield* checkHosts(sites, operationalState ?? [], out)
   const byName = new Map(listeners.map((listener) => [listener.name, listener]))

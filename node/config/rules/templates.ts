@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../schema/document.ts'
 import { compilePattern } from '../values/pattern.ts'
 import { bodyTemplateOf, hasNamedVariables, parseRequestTemplate, type Variable } from '../values/variables.ts'
 import { entriesWhere, perPart } from '../values/per-part.ts'
@@ -25,7 +25,7 @@ const clientChoosesHost = /^[^/?]*\/\/\$(\d|\{(\d|(header|cookie|query|decoded)\
 /** Makes a function that lists the templates of the core's fields that pass `test`. */
 export function templateFinder(
   test: (text: string) => boolean,
-): (document: ConfigurationDocument) => Generator<TemplateUse> {
+): (document: ExpandedDocument) => Generator<TemplateUse> {
   const own: typeof ownTemplates = (owner, field) => ownTemplates(owner, field).filter(({ text }) => test(text))
   const routesOf = entriesWhere((route: Route) => textsOfRoute(route).some(test))
   const sitesOf = entriesWhere((site: SitePolicy) => textsOfSite(site).some(test))

@@ -2,7 +2,7 @@
 import { tlsMessages } from '../../../messages/en/tls.ts'
 import { coded } from '../../../messages/message.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import type { ExpandedDocument, Problem } from '../schema/document.ts'
 import { allCiphers, ciphersOf, isWeakCipher, type TlsPolicy } from '../values/tls-policy.ts'
 
 /** @param owner the JSON pointer of the listener or pool */
@@ -15,7 +15,7 @@ export function checkCiphers({ profile, ciphers }: TlsPolicy, owner: string, out
     if (!allCiphers.includes(name)) out.add(`${field}/${index}`, tlsMessages.unknownCipher({ name }))
 }
 
-export function olderTlsWarnings(document: ConfigurationDocument): Problem[] {
+export function olderTlsWarnings(document: ExpandedDocument): Problem[] {
   const warnings: Problem[] = []
   for (const list of ['listeners', 'pools'] as const) {
     for (const [index, { tls }] of document[list].entries()) {

@@ -6,7 +6,7 @@ import type { ProblemList } from '../schema/complete.ts'
 import { hasConnectionRoutes, testsHello } from './connection-routes.ts'
 import { poolsOfRoutes } from './pool-maps.ts'
 import { checkCiphers } from './tls-policy.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Pool } from '../schema/document.ts'
 import { checkPassthroughRoutes } from './passthrough.ts'
 import { addressMessages } from '../../../messages/en/address.ts'
 import { awaitsSites } from '../schema/effective.ts'
@@ -106,7 +106,7 @@ export function checkPoolTls(pool: Pool, field: string, out: ProblemList): void 
 }
 
 /** Refuses other ALPN names than `http/1.1` in HTTP pools: a member that chose one would fail every request. */
-export function checkMemberProtocols(document: ConfigurationDocument, out: ProblemList): void {
+export function checkMemberProtocols(document: ExpandedDocument, out: ProblemList): void {
   /** For each pool, the index of the first name in `tls.alpn` that is not `http/1.1`. */
   const others = new Map<string, number>()
   for (const { name, tls } of document.pools) {

@@ -1,10 +1,10 @@
 /** Validates `failover.track`. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { ExpandedDocument } from '../schema/document.ts'
 import { kindOf, readAddress } from '../values/address.ts'
 
-export function checkTrack({ vips, failover }: ConfigurationDocument, out: ProblemList): void {
+export function checkTrack({ vips, failover }: ExpandedDocument, out: ProblemList): void {
   for (const [at, text] of (failover?.track ?? []).entries()) {
     const field = `/failover/track/${at}`
     const read = readAddress(text)

@@ -1,13 +1,13 @@
 /** Validates transparent listeners, which connect to members from the client's own address. */
 import { transparentMessages } from '../../../messages/en/transparent.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Pool } from '../schema/document.ts'
 import { familyOf } from '../values/address.ts'
 import { isHostName } from '../values/host-name.ts'
 import { poolsOfRoutes } from './pool-maps.ts'
 import { addressesOf, vipNamesOf } from '../values/listener-address.ts'
 
-export function checkTransparent(document: ConfigurationDocument, out: ProblemList): void {
+export function checkTransparent(document: ExpandedDocument, out: ProblemList): void {
   const { listeners, pools, vips, maps = [] } = document
   for (const [index, listener] of listeners.entries()) {
     if (listener.transparent !== true) continue

@@ -1,7 +1,7 @@
 /** Validates members on Unix sockets, which have no port and no IP address. */
 import { addressMessages } from '../../../messages/en/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Member, Pool } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Member, Pool } from '../schema/document.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
 import { poolsOfRoutes } from './pool-maps.ts'
 
@@ -29,10 +29,7 @@ export function checkUnixMember(
   else if (check.type === 'udp' || check.type === 'radius') conflict(`healthCheck.type: ${check.type}`)
 }
 
-export function checkListenersOfUnixMembers(
-  { listeners, pools, maps = [] }: ConfigurationDocument,
-  out: ProblemList,
-): void {
+export function checkListenersOfUnixMembers({ listeners, pools, maps = [] }: ExpandedDocument, out: ProblemList): void {
   const conflicts = new Map<string | undefined, { setting: string; name: string }>()
   for (const listener of listeners) {
     const setting = settingThatNeedsIp(listener)

@@ -2,7 +2,7 @@
 import type { Fields } from '../values/fields.ts'
 import { annotationsOf, type AdministratorOnly, type Annotations } from './base/parts.ts'
 import type { SchemaNode } from './complete.ts'
-import { ConfigurationDocument } from './document.ts'
+import { ConfigurationDocument, type AnyDocument } from './document.ts'
 import { entriesWhere } from '../values/per-part.ts'
 
 export interface AnnotatedText {
@@ -65,13 +65,13 @@ function visitOf(schema: SchemaNode, select: Select, administratorOnly?: Adminis
 }
 
 /** Makes a function that replaces each selected text of a valid document. Unchanged objects keep their identity. */
-export function textMapper(select: Select): (document: ConfigurationDocument, change: Change) => ConfigurationDocument {
+export function textMapper(select: Select): (document: AnyDocument, change: Change) => AnyDocument {
   const visit = visitOf(ConfigurationDocument as unknown as SchemaNode, select)
-  return (document, change) => (visit?.(document, '', undefined, change) ?? document) as ConfigurationDocument
+  return (document, change) => (visit?.(document, '', undefined, change) ?? document) as AnyDocument
 }
 
 /** Makes a function that lists the selected texts of a valid document, in the document's order. */
-export function textFinder(select: Select): (document: ConfigurationDocument) => AnnotatedText[] {
+export function textFinder(select: Select): (document: AnyDocument) => AnnotatedText[] {
   const map = textMapper(select)
   return (document) => {
     const texts: AnnotatedText[] = []

@@ -1,7 +1,7 @@
 /** Where a document names certificates and pools: the texts with the annotation `refersTo`. Pure. */
 import { textFinder } from './annotated-texts.ts'
 import type { AdministratorOnly } from './base/parts.ts'
-import type { ConfigurationDocument } from './document.ts'
+import type { AnyDocument } from './document.ts'
 
 export interface CertificateName {
   /** JSON pointer of the field. */
@@ -20,7 +20,7 @@ const rank = ({ field }: CertificateName): number => (field.startsWith('/listene
  * The certificates of the store that a document uses: those of listeners, then the others in the document's order.
  * Only an expanded document has the name of a site's `auto`.
  */
-export function certificateNamesOf(document: ConfigurationDocument): CertificateName[] {
+export function certificateNamesOf(document: AnyDocument): CertificateName[] {
   return findCertificates(document)
     .filter(
       ({ text, field }) => text !== '' && !(text === 'auto' && /^\/sites\/\d+\/(certificate$|additional)/.test(field)),

@@ -64,7 +64,7 @@ import { connectionPatternText } from './base/connection.ts'
 import type { DurationLimits } from './base/feature.ts'
 import { drainDeadlineFields, drainDeadlinePatternText } from './drain-deadline.ts'
 import { documentSecretDateFields, secretDatePatternText } from './secret-dates.ts'
-import { documentSiteFields } from './site.ts'
+import { documentSiteFields, type SitePolicy } from './site.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
 import { clientAddressFields } from './base/client-address.ts'
 import { documentOperationalFields } from './operational-state.ts'
@@ -414,7 +414,27 @@ export const ConfigurationDocument = Type.Object(
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },
 )
-export type ConfigurationDocument = Static<typeof ConfigurationDocument>
+
+/** Only the compiler knows this key. It keeps the three forms of a document apart (../revision/README.md). */
+declare const form: unique symbol
+
+/** A document in any form, for code that reads neither sites nor the listeners, pools and ACME orders that they add. */
+export type AnyDocument = Static<typeof ConfigurationDocument>
+
+/** The stored form: what its authors wrote. Its `listeners` and `pools` lack those of sites. */
+export type ConfigurationDocument = AnyDocument & { readonly [form]?: 'stored' }
+
+/** Has the listeners, routes, pools and ACME orders of sites. Of the sites themselves, only the policies remain. */
+export type ExpandedDocument = Omit<AnyDocument, 'sites'> & {
+  sites?: SitePolicy[]
+  readonly [form]: 'expanded' | 'effective'
+}
+
+/** The part of an expanded document that acts on traffic. */
+export type EffectiveDocument = ExpandedDocument & { readonly [form]: 'effective' }
+
+/** `Pick` for a document, which keeps its form. */
+export type Sections<Form extends ExpandedDocument, Key extends keyof Form> = Pick<Form, Key | typeof form>
 
 /** A fault in a document. */
 export interface Problem {

@@ -1,5 +1,5 @@
-/** Leaves out what does not act on traffic, for `../expansion/effective.ts`. Pure, but memoized. */
-import type { ConfigurationDocument, Listener, Member, Pool, Route } from './document.ts'
+/** Leaves out what does not act on traffic, for `../revision/effective.ts`. Pure, but memoized. */
+import type { ExpandedDocument, Listener, Member, Pool, Route } from './document.ts'
 import type { SitePolicy } from './site.ts'
 
 type State = Member['state']
@@ -8,7 +8,7 @@ export type ServerStates = ReadonlyMap<string, State>
 
 /** A symbol, so that copies of a document keep the list, but nothing takes it for a section. */
 const disabledListeners = Symbol('disabledListeners')
-type EffectiveDocument = ConfigurationDocument & { readonly [disabledListeners]?: readonly Listener[] }
+type WithClosed = ExpandedDocument & { readonly [disabledListeners]?: readonly Listener[] }
 
 export const isDisabled = ({ enabled }: { readonly enabled?: boolean }): boolean => enabled === false
 
@@ -18,9 +18,12 @@ export const awaitsSites = ({ protocol, tls, routes, pool }: Listener): boolean 
 
 const isClosed = (listener: Listener): boolean => isDisabled(listener) || awaitsSites(listener)
 
+/** The listeners that accept traffic. */
+export const openListeners = ({ listeners }: ExpandedDocument): Listener[] => listeners.filter((one) => !isClosed(one))
+
 /** The listeners that an effective document has left out. */
 export const disabledListenersOf = (document: object): readonly Listener[] =>
-  (document as EffectiveDocument)[disabledListeners] ?? []
+  (document as WithClosed)[disabledListeners] ?? []
 
 /** A DNS name means the same server with and without its final dot. */
 export const serverKey = (address: string): string =>
@@ -69,23 +72,23 @@ export const effectiveListener = memoized<Listener>((listener) =>
 )
 
 /** An expanded document without disabled objects and descriptions, and with the states of `servers` in its members. */
-export const activeParts = memoized<ConfigurationDocument>((document): EffectiveDocument => {
+export function activeParts(document: ExpandedDocument): WithClosed {
   const { vips, pools, listeners, accessLists = [], servers = [], sites = [] } = document
   let result = withList(document, 'vips', vips.map(settingsOf))
   result = withList(result, 'accessLists', accessLists.map(settingsOf))
   result = withList(result, 'sites', sites.map(effectiveSite))
   result = withList(result, 'pools', pools.map(effectivePool))
-  result = withList(result, 'listeners', listeners.filter((listener) => !isClosed(listener)).map(effectiveListener))
+  result = withList(result, 'listeners', openListeners(document).map(effectiveListener))
   result = withServerStates(result, new Map(servers.map(({ address, state }) => [serverKey(address), state])))
   return listeners.some(isClosed) ? { ...result, [disabledListeners]: listeners.filter(isClosed) } : result
-})
+}
 
 const drained = memoized<Member>((member) => ({ ...member, state: 'drain' }))
 const disabled = memoized<Member>((member) => ({ ...member, state: 'disabled' }))
 const lastPools = new WeakMap<Pool, Pool>()
 
 /** Gives each member the stricter of its own state and that of its address. */
-export function withServerStates(document: ConfigurationDocument, states: ServerStates): ConfigurationDocument {
+export function withServerStates<Form extends ExpandedDocument>(document: Form, states: ServerStates): Form {
   if (states.size === 0) return document
   const withState = (member: Member): Member => {
     const state = stricterState(member.state, states.get(serverKey(member.address)))
@@ -98,5 +101,5 @@ export function withServerStates(document: ConfigurationDocument, states: Server
     lastPools.set(pool, result)
     return result
   })
-  return withList(document, 'pools', pools)
+  return hasSameItems(document.pools, pools) ? document : { ...document, pools }
 }

@@ -1,5 +1,5 @@
 /** Where a document has settings of filters. Workers may import only the types of this file. */
-import type { ConfigurationDocument, Listener, Route } from './document.ts'
+import type { EffectiveDocument, ExpandedDocument, Listener, Route, Sections } from './document.ts'
 import { filterFields } from './feature-fields.ts'
 import { inheritedFields } from '../inheritance/fields.ts'
 import { concerns, inherit } from '../inheritance/inherit.ts'
@@ -61,7 +61,7 @@ const fieldsOfRoutes = perPart((routes: Listener['routes']) => {
  * comes more than once if it inherits different settings, as a site can on two listeners.
  */
 export function usesOf<Name extends FilterName>(
-  document: Pick<ConfigurationDocument, 'listeners' | 'sites'>,
+  document: Sections<ExpandedDocument, 'listeners' | 'sites'>,
   name: Name,
 ): FilterUse<Name>[] {
   const uses: FilterUse<Name>[] = []
@@ -100,7 +100,7 @@ function chainsAbove(levels: Levels, { listener, route, site, path }: FilterPlac
 
 /** The listeners on which the settings at any of these places can apply, in the document's order. */
 export function listenersUsing(
-  { listeners }: Pick<ConfigurationDocument, 'listeners'>,
+  { listeners }: Sections<EffectiveDocument, 'listeners'>,
   places: readonly FilterPlace[],
 ): Listener[] {
   const names = new Set(places.flatMap(({ listener, site }) => listener?.name ?? site?.listeners ?? []))

@@ -1,12 +1,12 @@
 /** The settings that depend on the list of a source in `listSources`. */
 import { certificateNamesOf } from './certificate-names.ts'
-import type { ConfigurationDocument } from './document.ts'
+import type { ConfigurationDocument, ExpandedDocument } from './document.ts'
 import { usesOf } from './filter-settings.ts'
 
 type Source = NonNullable<ConfigurationDocument['listSources']>[number]
 
 /** @returns JSON pointers */
-export function fieldsUsingList(document: ConfigurationDocument, { accessList, authority }: Source): string[] {
+export function fieldsUsingList(document: ExpandedDocument, { accessList, authority }: Source): string[] {
   if (accessList === undefined)
     return certificateNamesOf(document)
       .filter(({ name, field }) => name === authority && !field.startsWith('/listSources/'))

@@ -1,5 +1,5 @@
 /** Chooses the VIP and the address through which a monitor tests a listener. Pure. */
-import type { ConfigurationDocument, Listener, Vip } from './document.ts'
+import type { ExpandedDocument, Listener, Vip } from './document.ts'
 import { vipListeners } from './vip-listeners.ts'
 import { isWildcard } from '../values/address.ts'
 import { addressesOf, coversAddress, ownAddressesOf, vipNamesOf, wildcardOf } from '../values/listener-address.ts'
@@ -8,7 +8,7 @@ import { siteAddressesOn } from '../values/site-addresses.ts'
 const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, '')
 
 /** Of the listener's VIPs: the one in the URL, or else the first that is no source address of a pool. */
-export function monitoredVip(document: ConfigurationDocument, listener: Listener, url: URL): Vip | undefined {
+export function monitoredVip(document: ExpandedDocument, listener: Listener, url: URL): Vip | undefined {
   const host = hostOf(url)
   if (!isWildcard(host) && ownAddressesOf(listener).includes(host)) return undefined
   const names = new Set(vipListeners(document).vipsOf(listener))
@@ -22,7 +22,7 @@ export function monitoredVip(document: ConfigurationDocument, listener: Listener
 }
 
 /** Of the addresses that serve the URL's host: the one in the URL, or else the one that gets the clients of `monitoredVip`. */
-export function monitoredAddress(document: ConfigurationDocument, listener: Listener, url: URL): string {
+export function monitoredAddress(document: ExpandedDocument, listener: Listener, url: URL): string {
   const addresses = siteAddressesOn(listener, hostOf(url)) ?? addressesOf(listener, document)
   if (addresses.length === 1) return addresses[0]!
   const wanted = monitoredVip(document, listener, url)?.address ?? hostOf(url)

@@ -1,6 +1,6 @@
 /** Where a document has the settings of sites: in each site, and in each of its paths. */
 import { entriesWhere, perPart } from '../values/per-part.ts'
-import type { ConfigurationDocument } from './document.ts'
+import type { ExpandedDocument } from './document.ts'
 import type { SitePath, SitePolicy } from './site.ts'
 
 export interface SitePart {
@@ -43,7 +43,7 @@ function finderOf(name: SharedField): (sites: readonly SitePolicy[]) => readonly
 const finders = new Map<SharedField, ReturnType<typeof finderOf>>()
 
 /** The sites and paths that have a field. */
-export function sitePartsWith({ sites }: Pick<ConfigurationDocument, 'sites'>, name: SharedField): readonly SitePart[] {
+export function sitePartsWith({ sites }: Pick<ExpandedDocument, 'sites'>, name: SharedField): readonly SitePart[] {
   if (sites === undefined) return []
   return finders.getOrInsertComputed(name, () => finderOf(name))(sites)
 }

@@ -1,6 +1,6 @@
 import test from 'ava'
-import { effectiveDocument } from '../expansion/effective.ts'
 import { vipListeners } from './vip-listeners.ts'
+import { effectiveOf } from '../testing/revisions.ts'
 
 const vips = [
   { name: 'a', address: '192.0.2.1' },
@@ -40,7 +40,7 @@ test('a more specific listener takes a TCP port from a wildcard, even while it i
   t.deepEqual(namesIn(siteOf({ ...wildcards, own: { vip: 'a' } })), ['own', 'four', 'both'])
   t.deepEqual(namesIn(siteOf({ ...wildcards, own: { vip: 'a', protocol: 'udp' } })), ['own four', 'four', 'both'])
   const stored = siteOf({ ...wildcards, own: { vip: 'a', enabled: false } })
-  for (const site of [stored, effectiveDocument(stored)]) t.deepEqual(namesIn(site), ['', 'four', 'both'])
+  for (const site of [stored, effectiveOf(stored)]) t.deepEqual(namesIn(site), ['', 'four', 'both'])
 })
 
 test('a wildcard range serves a VIP while one of its ports is left', (t) => {

@@ -5,7 +5,7 @@
  * Nothing of this is stored. Pure.
  */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { EffectiveDocument, Listener, Route } from '../schema/document.ts'
 import { isServing } from '../schema/maintenance.ts'
 import { mayReroute } from '../schema/rule-parts.ts'
 import type { SitePolicy } from '../schema/site.ts'
@@ -58,7 +58,7 @@ interface Entrance {
 
 const nothing: DerivedGuards = { byListener: new Map(), ambiguous: [] }
 const namesPerStep = 64
-const results = new WeakMap<ConfigurationDocument, DerivedGuards>()
+const results = new WeakMap<EffectiveDocument, DerivedGuards>()
 
 /** A text that is equal for sites with the same guards. Empty: it has none. */
 export const guardsText = perPart((site: SitePolicy): string => {
@@ -111,14 +111,14 @@ const testForAnyOf = incremental<ReadonlySet<string>, ServerTest>((wanted, previ
 )
 
 /** @param document an effective document, which must not be modified later */
-export function* derivedGuardsOf(document: ConfigurationDocument): Steps<DerivedGuards> {
+export function* derivedGuardsOf(document: EffectiveDocument): Steps<DerivedGuards> {
   if (document.sites === undefined || document.sites.length === 0) return nothing
   if (!results.has(document)) results.set(document, yield* new Derivation(document).run())
   return results.get(document)!
 }
 
 class Derivation {
-  readonly #document: ConfigurationDocument
+  readonly #document: EffectiveDocument
   readonly #sites: SiteIndex
   readonly #servers: RouteServers
   readonly #entrances = new Map<Listener, Entrance[]>()
@@ -128,7 +128,7 @@ class Derivation {
   /** The listeners whose pool maps list a host. */
   readonly #mapped = new Map<string, Listener[]>()
 
-  constructor(document: ConfigurationDocument) {
+  constructor(document: EffectiveDocument) {
     this.#document = document
     this.#sites = siteIndexOf(document.sites)
     this.#servers = new RouteServers(document)

@@ -3,7 +3,7 @@
  * of another trust domain. A listener is related if it publishes the site or leads to one of its servers. Pure.
  */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { EffectiveDocument, Listener, Route } from '../schema/document.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
 import { perPart } from '../values/per-part.ts'
@@ -26,7 +26,7 @@ const groupKeyOf = perPart((site: SitePolicy): string => {
 
 /** @returns a function that leaves out of a listener's needs what only unrelated sites need */
 export function* identityNarrowing(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
 ): Steps<(listener: Listener, needs: SiteNeeds) => SiteNeeds> {
   const groups = Map.groupBy(document.sites ?? [], groupKeyOf)
   groups.delete('')
@@ -52,7 +52,7 @@ export function* identityNarrowing(
 
 /** By the key of a group. A site that names its listeners is related to them all. */
 function* relatedListeners(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   listeners: readonly Listener[],
   groups: ReadonlyMap<string, readonly SitePolicy[]>,
 ): Steps<Map<string, Set<Listener>>> {

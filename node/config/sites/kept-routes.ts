@@ -1,12 +1,12 @@
 /** Remembers the routes that each name reaches, across revisions that change only the routes of other names. Pure. */
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { EffectiveDocument, Listener, Route, Sections } from '../schema/document.ts'
 import { commonEnds } from '../values/list-edit.ts'
 import { incremental } from '../values/per-part.ts'
 import { same } from '../values/same.ts'
 import { namesOf } from './route-hosts.ts'
 import { changesHosts } from './rule-effects.ts'
 
-type Routing = Pick<ConfigurationDocument, 'listeners' | 'maps'>
+type Routing = Sections<EffectiveDocument, 'listeners' | 'maps'>
 
 /** Null: no listener lists the name. */
 type RoutesByName = Map<string, readonly Route[] | null>

@@ -1,5 +1,5 @@
 /** The hosts and pools that are in maintenance, by listeners, routes or `sites`. Pure. */
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Route, Sections } from '../schema/document.ts'
 import { isInMaintenance, isServing, type MaintenanceScope, noMaintenance } from '../schema/maintenance.ts'
 import { isEnabled } from '../values/guards.ts'
 import { isHttp, listenersOf, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
@@ -9,7 +9,7 @@ import { siteIndexOf } from './site-index.ts'
 import { routeHostCovers } from '../values/host-patterns.ts'
 import type { SitePolicy } from '../schema/site.ts'
 
-type Routing = Pick<ConfigurationDocument, 'listeners' | 'sites'>
+type Routing = Sections<ExpandedDocument, 'listeners' | 'sites'>
 
 const openHosts = new WeakMap<Routing['listeners'], WeakMap<SitePolicy, string[]>>()
 
@@ -38,7 +38,7 @@ const closingSites = (document: Routing, host: string, listener: string): SitePo
 export const isSiteInMaintenance = (document: Routing, host: string, listener: string): boolean =>
   closingSites(document, host, listener).length > 0
 
-export function maintenanceScopeOf(document: ConfigurationDocument): MaintenanceScope {
+export function maintenanceScopeOf(document: ExpandedDocument): MaintenanceScope {
   const { listeners, maps = [], sites = [] } = document
   const entries = sites.filter(({ maintenance }) => isEnabled(maintenance))
   const hasOwn = (one: Listener): boolean =>
@@ -75,7 +75,7 @@ export function maintenanceScopeOf(document: ConfigurationDocument): Maintenance
 }
 
 /** A route for every host, or one that serves an excepted path, can still have visitors. */
-function isClosedBySites(document: ConfigurationDocument, { name }: Listener, route: Route): boolean {
+function isClosedBySites(document: ExpandedDocument, { name }: Listener, route: Route): boolean {
   const serves = (path: string): boolean => overlaps(route, path) || route.paths.some((one) => isBelow(one, path))
   const isClosed = (host: string): boolean =>
     closingSites(document, host, name).some(

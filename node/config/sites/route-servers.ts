@@ -1,5 +1,5 @@
 /** The servers behind a route. Members count, because two pools may lead to the same application. Pure. */
-import type { ConfigurationDocument, Pool, Route } from '../schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Pool, Route, Sections } from '../schema/document.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
 import { perPart } from '../values/per-part.ts'
 import { poolsOf } from './route-hosts.ts'
@@ -41,7 +41,7 @@ export class RouteServers {
   readonly #pools: ReadonlyMap<string, Pool>
   readonly #maps: ReadonlyMap<string | undefined, PoolMap>
 
-  constructor({ pools, maps = [] }: Pick<ConfigurationDocument, 'pools' | 'maps'>) {
+  constructor({ pools, maps = [] }: Sections<ExpandedDocument, 'pools' | 'maps'>) {
     this.#poolList = pools
     this.#pools = poolsByName(pools)
     this.#maps = new Map(maps.map((map) => [map.name, map]))

@@ -2,7 +2,7 @@
 import { orderedRuleMessages } from '../../../messages/en/ordered-rules.ts'
 import { coded } from '../../../messages/message.ts'
 import { reroutesToItself } from '../rules/redirect.ts'
-import type { ConfigurationDocument, Problem, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Problem, Route } from '../schema/document.ts'
 import { alwaysApplies, endsList, mayReroute, type AnyRule, type RuleOwner } from '../schema/rule-parts.ts'
 import { entriesWhere } from '../values/per-part.ts'
 
@@ -20,7 +20,7 @@ function unreachableRules(owner: RuleOwner, field: string): Problem[] {
 
 const suspectRoutes = entriesWhere((route: Route) => mayReroute(route) || unreachableRules(route, '').length > 0)
 
-export function idleRules({ listeners }: ConfigurationDocument): Problem[] {
+export function idleRules({ listeners }: ExpandedDocument): Problem[] {
   return listeners.flatMap((listener, i) => {
     const problems = unreachableRules(listener, `/listeners/${i}`)
     for (const [j, route] of suspectRoutes(listener.routes)) {

@@ -1,7 +1,7 @@
 /** Warns of empty paths, of unknown former pools, and of `enabled: false` where the guard of another layer stays on. Pure. */
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Problem, Route } from '../schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Problem, Route } from '../schema/document.ts'
 import { partsOfSite } from '../schema/site-parts.ts'
 import type { SitePath, SitePolicy } from '../schema/site.ts'
 import { partsOf } from '../sites/policy.ts'
@@ -30,7 +30,7 @@ export const emptyPaths = ({ sites = [] }: ConfigurationDocument): Problem[] =>
     ),
   )
 
-export function idleSiteSettings({ sites, listeners, pools }: ConfigurationDocument): Problem[] {
+export function idleSiteSettings({ sites, listeners, pools }: ExpandedDocument): Problem[] {
   if (sites === undefined) return []
   const problems: Problem[] = []
   const warn = (field: string, message: Message): number => problems.push({ field, ...coded('message', message) })

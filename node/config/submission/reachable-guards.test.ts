@@ -2,6 +2,7 @@
 import test from 'ava'
 import { validateDocument } from '../validate.ts'
 import { warningsOf } from './submission.ts'
+import { revisionOf } from '../testing/revisions.ts'
 
 const deny = { paths: ['/admin'], respond: { status: 403 } }
 const limited = { paths: ['/admin'], pool: 'a', rateLimit: { requests: 2, per: '1h' } }
@@ -47,7 +48,7 @@ for (const [title, guard, route, field] of [
     })
     if (!result.ok) return t.fail(JSON.stringify(result.problems))
     t.deepEqual(
-      warningsOf(result.document).map((warning) => warning.field),
+      warningsOf(revisionOf(result.document)).map((warning) => warning.field),
       field === undefined ? [] : [`/listeners/0/routes/1/${field}`],
     )
   })
@@ -66,7 +67,7 @@ test('bug: the rewrite of one server gives no warning about a guard of another, 
         { name: 'web', address: '127.0.0.1', port: 80, routes: routes.map((one, at) => ({ name: `r${at}`, ...one })) },
       ],
     })
-    return result.ok ? warningsOf(result.document).map(({ field }) => field) : result.problems
+    return result.ok ? warningsOf(revisionOf(result.document)).map(({ field }) => field) : result.problems
   }
   const stripping = rewriting({ prefix: '/' })
   for (const guard of [deny, limited])

@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
 import { matchesAllPaths, matchesPath, namesPathStartingWith } from '../overlap/overlap.ts'
 import { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { reachedRoutes } from '../sites/reach.ts'
 import { guardNames, isDenyRoute, isEnabled, isGuard } from '../values/guards.ts'
 import { isDisabled } from '../schema/effective.ts'
@@ -19,7 +19,7 @@ interface Destination {
 /** Per document, so that thousands of routes on one host cannot block the thread. */
 const maxComparisons = 20_000
 
-export function reachableGuards({ listeners }: ConfigurationDocument): Problem[] {
+export function reachableGuards({ listeners }: ExpandedDocument): Problem[] {
   const problems: Problem[] = []
   let comparisons = 0
   for (const [i, listener] of listeners.entries()) {

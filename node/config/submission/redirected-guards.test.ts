@@ -1,6 +1,7 @@
 import test from 'ava'
 import { validateDocument } from '../validate.ts'
 import { warningsOf } from './submission.ts'
+import { revisionOf } from '../testing/revisions.ts'
 
 const routes = [
   { name: 'admin', paths: ['/admin'], respond: { status: 403 } },
@@ -16,7 +17,7 @@ function warningsWith(plain, secure) {
       { name: 'secure', ...shared, port: 443, protocol: 'https', tls: { certificates: ['www'] }, ...secure },
     ],
   })
-  return warningsOf(document).map(({ field, message }) => `${field} ${message}`)
+  return warningsOf(revisionOf(document)).map(({ field, message }) => `${field} ${message}`)
 }
 
 test('bug: a redirect to an HTTPS listener that lacks the guards of the HTTP listener gets a warning', (t) => {

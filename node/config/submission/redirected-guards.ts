@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
 import { poolsOfRoutes } from '../rules/pool-maps.ts'
-import type { ConfigurationDocument, Listener, Problem } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Problem } from '../schema/document.ts'
 import { isDisabled } from '../schema/effective.ts'
 import { guardsOf, isDenyRoute, refusesByRule } from '../values/guards.ts'
 import { placeNamesOf } from '../values/listener-address.ts'
@@ -16,7 +16,7 @@ function guardKindsOf(listener: Listener): Set<string> {
 }
 
 /** It compares only the kinds of guard, because their scopes and values often differ on purpose. */
-export function redirectedGuards({ listeners }: ConfigurationDocument): Problem[] {
+export function redirectedGuards({ listeners }: ExpandedDocument): Problem[] {
   const endpointsOf = (listener: Listener, port: number): string[] =>
     placeNamesOf(listener).map((place) => `${place} ${port}`)
   const secure = listeners.filter(({ protocol }) => protocol === 'https')

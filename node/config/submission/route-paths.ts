@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { entriesWhere } from '../values/per-part.ts'
 import { dotSegment } from '../values/path.ts'
 import { conditionsOf, rulesOf } from '../schema/rule-parts.ts'
@@ -11,7 +11,7 @@ import { conditionsOf, rulesOf } from '../schema/rule-parts.ts'
  * A problem for each path with a wildcard, a query, a fragment or a dot segment.
  * @param current the applied document; what it has already does not block other changes
  */
-export function pathProblems(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+export function pathProblems(document: ExpandedDocument, current?: ExpandedDocument): Problem[] {
   const known = new Set(current === undefined ? [] : misleadingPaths(current).map(({ key }) => key))
   return misleadingPaths(document)
     .filter(({ key }) => !known.has(key))
@@ -47,7 +47,7 @@ function suspectPaths(owner: Listener | Route, at: string): Omit<MisleadingPath,
   return found
 }
 
-function misleadingPaths({ listeners }: ConfigurationDocument): MisleadingPath[] {
+function misleadingPaths({ listeners }: ExpandedDocument): MisleadingPath[] {
   return listeners.flatMap((listener, i) => {
     const pathsOf = (route: Route | undefined, at: string): MisleadingPath[] =>
       suspectPaths(route ?? listener, at)

@@ -4,7 +4,7 @@
  */
 import { prependProblems } from '../rules/bgp.ts'
 import { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import type { Problem } from '../schema/document.ts'
 import { reachableGuards } from './reachable-guards.ts'
 import { redirectedGuards } from './redirected-guards.ts'
 import { pathProblems } from './route-paths.ts'
@@ -22,55 +22,61 @@ import { emptyPaths, idleSiteSettings } from './idle-site-settings.ts'
 import { uncheckedPrimaries } from './unchecked-primaries.ts'
 import { unusedBackups } from './unused-backups.ts'
 import { siteGapsOf, unenforcedSiteErrors, unenforcedSiteWarnings } from './unenforced-sites.ts'
-import { expandSites, expansionSteps } from '../expansion/expand.ts'
 import { problemsOfExpanded } from '../expansion/origins.ts'
+import { Revision } from '../revision/revision.ts'
 
 /** Run these first where `submissionErrors` and `warningsOf` must not block the thread. */
-export function* submissionSteps(stored: ConfigurationDocument): Steps {
-  const { document } = yield* expansionSteps(stored)
-  yield* siteGapsOf(document)
+export function* submissionSteps(draft: Revision): Steps {
+  const { document } = yield* draft.expand()
+  yield* siteGapsOf(draft)
   for (const { prepareSubmission } of featureRules)
     if (prepareSubmission !== undefined) yield* prepareSubmission(document)
 }
 
 /**
  * Why a document is refused. Sealed secrets are not examined.
- * @param current the applied document; what it has already does not block other changes
+ * @param applied the active revision; what it has already does not block other changes
  */
-export function submissionErrors(stored: ConfigurationDocument, applied?: ConfigurationDocument): Problem[] {
-  const current = applied && expandSites(applied)
-  return problemsOfExpanded(stored, (document) => [
+export function submissionErrors(revision: Revision, applied?: Revision): Problem[] {
+  return problemsOfExpanded(revision.expansion, () => allErrors(revision, applied))
+}
+
+function allErrors(revision: Revision, applied?: Revision): Problem[] {
+  const [document, current] = [revision.expanded, applied?.expanded]
+  return [
     ...prependProblems(document, current),
     ...addressRanges(document, current),
-    ...trafficErrors(document, current),
-  ])
+    ...trafficErrors(revision, applied),
+  ]
 }
 
 /** Why `haechi run` refuses a valid document. */
-export function standaloneErrors(stored: ConfigurationDocument): Problem[] {
-  return problemsOfExpanded(stored, (document) => [
+export function standaloneErrors(revision: Revision): Problem[] {
+  return problemsOfExpanded(revision.expansion, (document) => [
     ...featureRules.flatMap((rules) => rules.standaloneErrors?.(document) ?? []),
-    ...trafficErrors(document),
+    ...trafficErrors(revision),
   ])
 }
 
-function trafficErrors(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+function trafficErrors(revision: Revision, applied?: Revision): Problem[] {
+  const [document, current] = [revision.expanded, applied?.expanded]
   const ofFeatures = featureRules.flatMap((rules) => [
     ...(rules.submissionErrors?.(document, current) ?? []),
     ...(rules.derivedErrors?.(document, problemsOf) ?? []),
   ])
-  return [...pathProblems(document, current), ...unenforcedSiteErrors(document, current), ...ofFeatures].slice(
+  return [...pathProblems(document, current), ...unenforcedSiteErrors(revision, applied), ...ofFeatures].slice(
     0,
     ProblemList.limit,
   )
 }
 
 /** What is wrong or unwise in a document that is stored or accepted. Sealed secrets are not examined. */
-export const warningsOf = (stored: ConfigurationDocument): Problem[] =>
-  problemsOfExpanded(stored, (document) => allWarnings(document, stored))
+export const warningsOf = (revision: Revision): Problem[] =>
+  problemsOfExpanded(revision.expansion, () => allWarnings(revision))
 
-function allWarnings(document: ConfigurationDocument, stored: ConfigurationDocument): Problem[] {
-  const errors = submissionErrors(document)
+function allWarnings(revision: Revision): Problem[] {
+  const document = revision.expanded
+  const errors = allErrors(revision)
   // A password of another system may really look like a variable, so only some features refuse that.
   const variables = secretFieldsOf(document).flatMap(({ field, text }) => {
     const fault = secretFault(text, false)
@@ -82,7 +88,7 @@ function allWarnings(document: ConfigurationDocument, stored: ConfigurationDocum
     ...errors,
     ...variables,
     ...ofFeatures,
-    ...routingWarnings(document, stored),
+    ...routingWarnings(revision),
     ...olderTlsWarnings(document),
     ...uncheckedPrimaries(document),
     ...unusedBackups(document),
@@ -91,19 +97,20 @@ function allWarnings(document: ConfigurationDocument, stored: ConfigurationDocum
 
 function problemsOf(value: unknown): Problem[] {
   const result = checkDocument(value)
-  return result.ok ? submissionErrors(result.document) : result.problems
+  return result.ok ? submissionErrors(new Revision(result.document)) : result.problems
 }
 
 /** The warnings about routes, sites and rules that do not do what they seem to. */
-export const routeWarnings = (stored: ConfigurationDocument): Problem[] =>
-  problemsOfExpanded(stored, (document) => routingWarnings(document, stored))
+export const routeWarnings = (revision: Revision): Problem[] =>
+  problemsOfExpanded(revision.expansion, () => routingWarnings(revision))
 
-function routingWarnings(document: ConfigurationDocument, stored: ConfigurationDocument): Problem[] {
+function routingWarnings(revision: Revision): Problem[] {
+  const document = revision.expanded
   return [
     ...reachableGuards(document),
     ...redirectedGuards(document),
-    ...unenforcedSiteWarnings(document),
-    ...emptyPaths(stored),
+    ...unenforcedSiteWarnings(revision),
+    ...emptyPaths(revision.stored),
     ...idleSiteSettings(document),
     ...idleRules(document),
     ...idleRouteFields(document),

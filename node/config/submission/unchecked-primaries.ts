@@ -1,7 +1,7 @@
 /** Warns of settings that send writes to a member whose check has not confirmed that it is the primary. Pure. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Pool, Problem } from '../schema/document.ts'
+import type { ExpandedDocument, Pool, Problem } from '../schema/document.ts'
 import { roleOfPath } from '../values/role-path.ts'
 
 function selectsPrimary({ healthCheck, additionalChecks = [], members, discover = [] }: Pool): boolean {
@@ -11,7 +11,7 @@ function selectsPrimary({ healthCheck, additionalChecks = [], members, discover 
   )
 }
 
-export function uncheckedPrimaries({ pools }: ConfigurationDocument): Problem[] {
+export function uncheckedPrimaries({ pools }: ExpandedDocument): Problem[] {
   return pools.flatMap((pool, at) => {
     const fields = [
       ...(pool.serveWhenSlow === true ? ['serveWhenSlow'] : []),

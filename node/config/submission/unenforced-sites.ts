@@ -3,8 +3,7 @@ import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
-import { effectiveDocument } from '../expansion/effective.ts'
+import type { ExpandedDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { isDisabled } from '../schema/effective.ts'
 import { isServing } from '../schema/maintenance.ts'
 import { settingNamesOf, type SitePolicy } from '../schema/site.ts'
@@ -16,6 +15,7 @@ import { changesHosts } from '../sites/rule-effects.ts'
 import { holdsOn, siteIndexOf } from '../sites/site-index.ts'
 import { routeHostCovers, routeHostsCovering } from '../values/host-patterns.ts'
 import { entriesWith } from '../values/per-part.ts'
+import type { Revision } from '../revision/revision.ts'
 
 interface Gap {
   readonly field: string
@@ -37,46 +37,43 @@ interface OpaqueRoute {
   readonly field: string
 }
 
-const results = new WeakMap<ConfigurationDocument, readonly Gap[]>()
-
 const problemOf = ({ field, message }: Gap): Problem => ({ field, ...coded('message', message) })
 const hasSettings = (site: SitePolicy): boolean =>
   [site, ...(site.paths ?? [])].some((owner) => settingNamesOf(owner).length > 0)
 
-/** @param current the applied document; what it has already does not block other changes */
-export function unenforcedSiteErrors(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
-  const errors = atOnce(siteGapsOf(document)).filter(({ errorKey }) => errorKey !== undefined)
+/** @param current the active revision; what it has already does not block other changes */
+export function unenforcedSiteErrors(revision: Revision, current?: Revision): Problem[] {
+  const errors = atOnce(siteGapsOf(revision)).filter(({ errorKey }) => errorKey !== undefined)
   if (errors.length === 0 || current === undefined) return errors.map(problemOf)
   const known = new Set(atOnce(siteGapsOf(current)).map(({ errorKey }) => errorKey))
   return errors.filter(({ errorKey }) => !known.has(errorKey)).map(problemOf)
 }
 
-export const unenforcedSiteWarnings = (document: ConfigurationDocument): Problem[] =>
-  atOnce(siteGapsOf(document))
+export const unenforcedSiteWarnings = (revision: Revision): Problem[] =>
+  atOnce(siteGapsOf(revision))
     .filter(({ errorKey }) => errorKey === undefined)
     .map(problemOf)
 
-/** Computed once for each document. */
-export function* siteGapsOf(document: ConfigurationDocument): Steps<readonly Gap[]> {
+export const siteGapsOf = (revision: Revision): Steps<readonly Gap[]> => revision.indexInSteps(findGaps)
+
+function* findGaps(revision: Revision): Steps<readonly Gap[]> {
+  const document = revision.expanded
   if (document.sites === undefined) return []
-  if (!results.has(document)) {
-    const listed = new Set(siteNames(effectiveDocument(document)))
-    const unlisted = document.sites.filter(({ hosts }) => !hosts.some((host) => listed.has(host.toLowerCase())))
-    const ambiguous = unlisted.length === 0 ? [] : yield* ambiguousSites(document)
-    results.set(document, [
-      ...ambiguous,
-      ...(yield* opaqueGaps(document, unlisted)),
-      ...(yield* unservedHosts(document)).map(({ field, host }) => ({
-        field,
-        message: siteRuleMessages.unserved({ host }),
-      })),
-    ])
-  }
-  return results.get(document)!
+  const listed = new Set(siteNames(revision.effective))
+  const unlisted = document.sites.filter(({ hosts }) => !hosts.some((host) => listed.has(host.toLowerCase())))
+  const ambiguous = unlisted.length === 0 ? [] : yield* ambiguousSites(revision)
+  return [
+    ...ambiguous,
+    ...(yield* opaqueGaps(revision, unlisted)),
+    ...(yield* unservedHosts(document)).map(({ field, host }) => ({
+      field,
+      message: siteRuleMessages.unserved({ host }),
+    })),
+  ]
 }
 
-function* ambiguousSites(document: ConfigurationDocument): Steps<Gap[]> {
-  const names = new Set((yield* derivedGuardsOf(effectiveDocument(document))).ambiguous.map(({ name }) => name))
+function* ambiguousSites({ expanded: document, effective }: Revision): Steps<Gap[]> {
+  const names = new Set((yield* derivedGuardsOf(effective)).ambiguous.map(({ name }) => name))
   return document.sites!.flatMap((site, index) => {
     if (!names.has(site.name)) return []
     const message = siteRuleMessages.ambiguous({ site: site.name })
@@ -86,7 +83,7 @@ function* ambiguousSites(document: ConfigurationDocument): Steps<Gap[]> {
 
 /** A typing error in a host guards nothing. A disabled route or listener counts, because it may be enabled again. */
 export function* unservedHosts(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   counts: (site: SitePolicy, host: string) => boolean = () => true,
   admits: (listener: Listener, host: string) => boolean = () => true,
 ): Steps<UnservedHost[]> {
@@ -124,7 +121,7 @@ export function* unservedHosts(
   return gaps
 }
 
-function* opaqueRoutes({ listeners }: ConfigurationDocument): Generator<OpaqueRoute> {
+function* opaqueRoutes({ listeners }: ExpandedDocument): Generator<OpaqueRoute> {
   for (const [i, listener] of listeners.entries()) {
     if (isDisabled(listener) || listener.protocol === 'udp') continue
     const { routes } = listener
@@ -136,7 +133,8 @@ function* opaqueRoutes({ listeners }: ConfigurationDocument): Generator<OpaqueRo
   }
 }
 
-function* opaqueGaps(document: ConfigurationDocument, unlisted: readonly SitePolicy[]): Steps<Gap[]> {
+function* opaqueGaps(revision: Revision, unlisted: readonly SitePolicy[]): Steps<Gap[]> {
+  const document = revision.expanded
   const gaps: Gap[] = []
   const others: Omit<OpaqueRoute, 'listener'>[] = entriesWith(document.pools, 'xds')
     .filter(([, { xds }]) => !isDisabled(xds!))
@@ -150,7 +148,7 @@ function* opaqueGaps(document: ConfigurationDocument, unlisted: readonly SitePol
   if (others.length === 0) return gaps
   const servers = new RouteServers(document)
   const wanted = new Set(others.flatMap(({ route }) => servers.of(route, unknownHost)))
-  const sites = yield* guardedServers(document, unlisted, (route) =>
+  const sites = yield* guardedServers(revision, unlisted, (route) =>
     servers.of(route, unknownHost).filter((server) => wanted.has(server)),
   )
   for (const { route, field } of others) {
@@ -161,7 +159,7 @@ function* opaqueGaps(document: ConfigurationDocument, unlisted: readonly SitePol
 }
 
 /** It is an error if the site lists the very host, and promises guards on that listener. */
-function namedGaps({ sites }: ConfigurationDocument, { listener, route, field }: OpaqueRoute): Gap[] {
+function namedGaps({ sites }: ExpandedDocument, { listener, route, field }: OpaqueRoute): Gap[] {
   const index = siteIndexOf(sites)
   const namesBelow = (wildcard: string): string[] =>
     [...index.byHost.keys()].filter(
@@ -182,12 +180,12 @@ function namedGaps({ sites }: ConfigurationDocument, { listener, route, field }:
 
 /** For each server, the name of a site whose guards protect it. @param unlisted the sites that no route lists */
 function* guardedServers(
-  document: ConfigurationDocument,
+  { expanded: document, effective }: Revision,
   unlisted: readonly SitePolicy[],
   serversOf: (route: Route) => string[],
 ): Steps<Map<string, string>> {
   const sites = new Map<string, string>()
-  for (const listener of effectiveDocument(document).listeners.filter(isHttp)) {
+  for (const listener of effective.listeners.filter(isHttp)) {
     for (const [at, route] of routesWithDefault(listener).entries()) {
       if (at % 64 === 0) yield
       const servers = serversOf(route)

@@ -1,6 +1,7 @@
 import test from 'ava'
 import { validateDocument } from '../validate.ts'
 import { warningsOf } from './submission.ts'
+import { revisionOf } from '../testing/revisions.ts'
 
 function warned(protocol: string, pool: object): string[] {
   const members = [
@@ -10,7 +11,7 @@ function warned(protocol: string, pool: object): string[] {
   const listeners = [{ name: 'db', address: '192.0.2.9', port: 5432, protocol, pool: 'db' }]
   const checked = validateDocument({ listeners, pools: [{ name: 'db', members, ...pool }] })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
-  return warningsOf(checked.document).map(({ field }) => field)
+  return warningsOf(revisionOf(checked.document)).map(({ field }) => field)
 }
 
 test('a backup gets a warning if neither a check nor a retry can lead to it', (t) => {

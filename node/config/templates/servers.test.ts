@@ -3,6 +3,7 @@ import { validateInput } from '../typed.ts'
 import { submissionErrors } from '../submission/submission.ts'
 import { isAddressRange } from '../values/server-url.ts'
 import { labelsIn } from './servers.ts'
+import { revisionOf } from '../testing/revisions.ts'
 
 test('a range of addresses is told from DNS names that begin with digits', (t) => {
   for (const text of ['10.0.0.21-22', '10.0.0.21-10.0.0.22', '10.0.1-2.21-22']) t.true(isAddressRange(text), text)
@@ -41,6 +42,6 @@ test('bug: the title of a pasted column is found above names as well as above ad
 test('bug: a new member whose address is a range is refused, and a stored one blocks no change', (t) => {
   const result = validateInput({ pools: [{ name: 'a', members: [{ name: 'a', address: '10.0.0.21-22', port: 80 }] }] })
   if (!result.ok) return t.fail()
-  t.like(submissionErrors(result.document), [{ field: '/pools/0/members/0/address' }])
-  t.deepEqual(submissionErrors(result.document, result.document), [])
+  t.like(submissionErrors(revisionOf(result.document)), [{ field: '/pools/0/members/0/address' }])
+  t.deepEqual(submissionErrors(revisionOf(result.document), revisionOf(result.document)), [])
 })

@@ -21,6 +21,7 @@ import { followAlias, pairsOf, plainValue, resolveAliases, type AliasTargets } f
 import { syntaxCause } from '../yaml-causes.ts'
 import { syntaxMessage } from '../../../messages/yaml/syntax.ts'
 import { findExcess, tooDeepAt, yamlLimits, type Excess } from './yaml-limits.ts'
+import type { Revision } from '../revision/revision.ts'
 
 /** Parsed YAML, before it is validated as a configuration document. */
 export type YamlReading =
@@ -44,7 +45,7 @@ const simpleFromLength = 32 * 1024
 type Unread = Extract<ValidationResult, { ok: false }>
 
 /** Reads, normalizes and validates. Never throws; every problem has a 1-based line and column. */
-export function parseYaml(text: string, known?: ConfigurationDocument): ValidationResult {
+export function parseYaml(text: string, known?: Revision): ValidationResult {
   const read = readValue(text)
   if (!read.ok) return read
   const result = validateInput(read.value, { spelling: read.spelling, known })

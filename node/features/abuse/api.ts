@@ -24,7 +24,6 @@ import { linkNext } from '../../api/core/paging.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { readDocument } from '../../api/core/document.ts'
 import { applyDocument, changeRoutesOf, invalid as invalidDocument } from '../../api/routes/config/config.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { withExpandedEdits } from '../../config/expansion/write-back.ts'
 import type { Listener } from '../../config/schema/document.ts'
 import { isHttp } from '../../config/sites/reach.ts'
@@ -52,16 +51,16 @@ function addEnableRoute(app: FastifyInstance, options: RouteOptions): void {
       body: EnableBansBody,
     },
     async (request, reply, expected) => {
-      const { document } = options.context.state()
-      const expanded = expandSites(document)
+      const { active } = options.context.state()
+      const { expanded } = active
       // Thresholds that were turned off must not start to ban other clients.
       const listeners = expanded.listeners.map((one) =>
         canTurnOn(one) && (request.body.listener ?? one.name) === one.name
           ? ({ ...one, ban: { exempt: one.ban?.exempt ?? [] } } as Listener)
           : one,
       )
-      const edited = withExpandedEdits(document, { ...expanded, listeners })
-      const read = edited.ok ? await readDocument(edited.document, document) : edited
+      const edited = withExpandedEdits(active.expansion, { ...expanded, listeners })
+      const read = edited.ok ? await readDocument(edited.document, active) : edited
       if (!read.ok) return invalidDocument(reply, read.problems)
       return applyDocument(request, reply, options, expected, read.document)
     },

@@ -1,7 +1,7 @@
 /** What bans and challenges must fulfil beyond their shape. */
 import { abuseMessages } from './messages/en.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { maxAbuseSettings } from './schema.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
@@ -9,7 +9,7 @@ import type { FeatureRules } from '../../config/rules/feature.ts'
 
 export const abuseRules: FeatureRules = { check: checkAbuse }
 
-function checkAbuse(document: ConfigurationDocument, out: ProblemList): void {
+function checkAbuse(document: ExpandedDocument, out: ProblemList): void {
   const bans = usesOf(document, 'ban')
   for (const { settings, field } of bans) {
     if (settings.errors !== undefined && settings.errorStatuses.length === 0)

@@ -2,7 +2,7 @@
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { sitePartsWith, type SitePart } from '../../config/schema/site-parts.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { servesSite, usersHttpsListeners } from '../../config/sites/serving-listeners.ts'
@@ -15,7 +15,7 @@ interface Authority {
   readonly field: string
 }
 
-export function* checkSiteAccess(document: ConfigurationDocument, out: ProblemList): Steps {
+export function* checkSiteAccess(document: ExpandedDocument, out: ProblemList): Steps {
   const authorities = new Map<SitePolicy, Authority>()
   for (const part of sitePartsWith(document, 'access')) {
     const { site, owner } = part
@@ -42,7 +42,7 @@ function checkExemptions({ owner: { access, auth, rateLimit }, field }: SitePart
 }
 
 function* checkAuthorities(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   authorities: ReadonlyMap<SitePolicy, Authority>,
   out: ProblemList,
 ): Steps {
@@ -60,9 +60,7 @@ function* checkAuthorities(
   }
 }
 
-function* routeAuthorities({
-  listeners,
-}: ConfigurationDocument): Generator<Authority & { host: string; listener: string }> {
+function* routeAuthorities({ listeners }: ExpandedDocument): Generator<Authority & { host: string; listener: string }> {
   for (const [i, { name: listener, routes, managedBy }] of listeners.entries()) {
     if (managedBy !== undefined) continue
     for (const [j, { access, hosts }] of entriesWith(routes, 'access')) {

@@ -31,7 +31,7 @@ export function acmeRoutes(app: FastifyInstance, { context }: RouteOptions): voi
       response: { 200: Type.Array(ManagedCertificate) },
     },
     (_request, reply) => {
-      if (context.state().document.acme === undefined) return []
+      if (context.state().active.expanded.acme === undefined) return []
       const records = openRecords()
       return records === undefined
         ? problem(reply, 'not-ready', apiMessages.noClusterKey())
@@ -53,7 +53,7 @@ export function acmeRoutes(app: FastifyInstance, { context }: RouteOptions): voi
     },
     async (request, reply) => {
       const { name } = request.params
-      const plan = plansOf(context.state().document).get(name)
+      const plan = plansOf(context.state().active).get(name)
       if (plan === undefined) return problem(reply, 'not-found', acmeMessages.notManaged({ name }))
       const records = openRecords()
       if (records === undefined) return problem(reply, 'not-ready', apiMessages.noClusterKey())

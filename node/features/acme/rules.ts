@@ -5,9 +5,8 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { AcmeCertificate, AcmeChallengeType, AcmeDnsProvider, AcmeSettings } from './schema.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
-import { isDisabled } from '../../config/schema/effective.ts'
-import type { ConfigurationDocument, Listener, Problem } from '../../config/schema/document.ts'
+import { isDisabled, openListeners } from '../../config/schema/effective.ts'
+import type { ExpandedDocument, Listener, Problem } from '../../config/schema/document.ts'
 import { readHost } from '../../config/values/host-name.ts'
 import { canonicalName, zoneOf } from '../../config/values/zone-name.ts'
 import { unknownName } from '../../config/rules/wording.ts'
@@ -49,13 +48,13 @@ export function challengeOf(
 }
 
 /** The challenge of a valid document's certificate. Disabled listeners count only if no other could respond. */
-export const activeChallengeOf = (certificate: AcmeCertificate, document: ConfigurationDocument): AcmeChallengeType =>
-  challengeOf(certificate, effectiveDocument(document).listeners) ?? challengeOf(certificate, document.listeners)!
+export const activeChallengeOf = (certificate: AcmeCertificate, document: ExpandedDocument): AcmeChallengeType =>
+  challengeOf(certificate, openListeners(document)) ?? challengeOf(certificate, document.listeners)!
 
 /** Whether `dns` listeners publish the DNS-01 records: in `challengeZone`, or in the `gslb` zones of all hosts. */
 export function usesOwnZones(
   { challengeZone, dnsProvider, hosts }: Pick<AcmeCertificate, 'challengeZone' | 'dnsProvider' | 'hosts'>,
-  { gslb }: Pick<ConfigurationDocument, 'gslb'>,
+  { gslb }: Pick<ExpandedDocument, 'gslb'>,
 ): boolean {
   if (challengeZone !== undefined) return true
   if (dnsProvider !== undefined || gslb === undefined) return false
@@ -74,9 +73,9 @@ export const acmeRules: FeatureRules = {
     acme === undefined ? [] : [{ field: '/acme', message: acmeMessages.needsCluster().text }],
 }
 
-function unreachableChallenges(document: ConfigurationDocument): Problem[] {
+function unreachableChallenges(document: ExpandedDocument): Problem[] {
   if (document.acme === undefined || !document.listeners.some(isDisabled)) return []
-  const open = new Set(effectiveDocument(document).listeners.map(({ protocol }) => protocol))
+  const open = new Set(openListeners(document).map(({ protocol }) => protocol))
   return document.acme.certificates.flatMap((certificate, at) => {
     const protocol = challengeProtocols[activeChallengeOf(certificate, document)]
     if (open.has(protocol) || (protocol === 'dns' && !usesOwnZones(certificate, document))) return []
@@ -84,7 +83,7 @@ function unreachableChallenges(document: ConfigurationDocument): Problem[] {
   })
 }
 
-function checkAcme(document: ConfigurationDocument, out: ProblemList): void {
+function checkAcme(document: ExpandedDocument, out: ProblemList): void {
   const { acme } = document
   if (acme === undefined) return
   for (const list of ['accounts', 'dnsProviders', 'certificates'] as const) {
@@ -135,7 +134,7 @@ function checkProvider(provider: AcmeDnsProvider, field: string, out: ProblemLis
 function checkCertificate(
   certificate: AcmeCertificate,
   { accounts, dnsProviders }: AcmeSettings,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   field: string,
   out: ProblemList,
 ): void {

@@ -1,12 +1,12 @@
 /** For the review of a change: a request without credentials is refused. Whether others are valid is unknown. */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import type { Assessment } from '../../changes/review/model/assessment.ts'
 import { authMessages } from './messages/en.ts'
 import { providersOf, type ProviderEntry } from './schema-providers.ts'
 import { authGuard } from './guard.ts'
 
-const providerOf = (document: ConfigurationDocument, name: string | undefined): ProviderEntry | undefined =>
+const providerOf = (document: EffectiveDocument, name: string | undefined): ProviderEntry | undefined =>
   providersOf(document).find((entry) => entry.name === name)
 
 export const authAssessment: Assessment<'auth'> = {

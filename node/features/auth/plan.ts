@@ -1,5 +1,5 @@
 /** What a listener needs to know of the authentication providers that it, its routes and sites name. Pure. */
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import {
   identityHeadersOf,
   normalHeaderName,
@@ -31,7 +31,7 @@ const headersOf = (entry: ProviderEntry): string[] => identityHeadersOf(entry).m
 /** A provider counts even where `auth` is turned off: members may still trust its headers. */
 export function authPlanOf(
   listener: Listener,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   _memory: unknown,
   sites?: SiteNeeds,
 ): AuthPlan | undefined {

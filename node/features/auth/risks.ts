@@ -1,7 +1,7 @@
 /** Uses of authentication that may not protect, for the effects of a change. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import { isCatchAll, namesOf } from '../../config/sites/route-hosts.ts'
@@ -33,7 +33,7 @@ function servingRoutes({ name, pool, routes }: Listener): Route[] {
 const takesAll = (route: Route): boolean => isCatchAll(route) && route.match?.hostRegex === undefined
 
 /** A controller's providers are left out, because the author of the change cannot edit them. */
-const ownProviders = (document: ConfigurationDocument): Map<string | undefined, ProviderEntry> =>
+const ownProviders = (document: ExpandedDocument): Map<string | undefined, ProviderEntry> =>
   new Map(
     providersOf(document)
       .filter(({ provider }) => !('managedBy' in provider))
@@ -42,7 +42,7 @@ const ownProviders = (document: ConfigurationDocument): Map<string | undefined, 
 
 /** Where providers of these types guard the requests that a listener serves. */
 function* guardedPlaces(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   types: readonly string[],
   isWanted: (listener: Listener) => boolean,
 ): Steps<GuardedPlace[]> {
@@ -80,7 +80,7 @@ const isCleartext = ({ protocol, clientAddress, proxyProtocol, rules = [], ...pl
   proxyProtocol !== 'accept' &&
   !rules.some(({ redirect }) => redirect !== undefined)
 
-export function* cleartextPasswords(document: ConfigurationDocument): Steps<Hazard[]> {
+export function* cleartextPasswords(document: ExpandedDocument): Steps<Hazard[]> {
   const places = yield* guardedPlaces(document, ['basic', 'ldap'], isCleartext)
   return yield* mapSteps(places, ({ listener: { name }, use: { field, settings }, identity }): Hazard => {
     const message = authMessages.cleartextPasswords({ listener: name, provider: settings.provider! })

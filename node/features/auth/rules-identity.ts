@@ -1,6 +1,6 @@
 /** Ordered rules must not forge or remove the identity headers of authentication. Pure. */
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Route } from '../../config/schema/document.ts'
 import { sitePartsWith } from '../../config/schema/site-parts.ts'
 import { holdsOn } from '../../config/sites/site-index.ts'
 import { hostsMayOverlap } from '../../config/overlap/overlap.ts'
@@ -8,7 +8,7 @@ import { entriesWith } from '../../config/values/per-part.ts'
 import { authMessages } from './messages/en.ts'
 import { identityHeadersOf, normalHeaderName, providersOf } from './schema-providers.ts'
 
-export function checkIdentityEdits(document: ConfigurationDocument, out: ProblemList): void {
+export function checkIdentityEdits(document: ExpandedDocument, out: ProblemList): void {
   const writers = Map.groupBy(
     providersOf(document).flatMap((entry) =>
       identityHeadersOf(entry).map(({ name }) => ({ name, provider: entry.name })),

@@ -3,7 +3,7 @@ import { claimName } from '../../config/rules/unique-names.ts'
 import { authMessages } from './messages/en.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import { hasClaims, identityHeadersOf, normalHeaderName, providersOf, type ProviderEntry } from './schema-providers.ts'
 import { checkGroupDns, checkLdap, normalizeDn } from '../directory/exports.ts'
@@ -34,7 +34,7 @@ export const authRules: FeatureRules = {
   warnings: (document) => [...weakHashes(document), ...routesByIdentity(document)],
 }
 
-function checkAuth(document: ConfigurationDocument, out: ProblemList): void {
+function checkAuth(document: ExpandedDocument, out: ProblemList): void {
   const providers = providersOf(document)
   checkNames(providers, (at) => providers[at]!.field, out)
   for (const provider of providers) checkIdentityHeaders(provider, out)
@@ -147,14 +147,14 @@ function checkUse(use: FilterUse<'auth'>, providers: ReadonlyMap<string, Provide
 }
 
 /** Unexpanded variables in the secrets of providers, and hashes in a `password`. */
-function secretErrors(document: ConfigurationDocument): Problem[] {
+function secretErrors(document: ExpandedDocument): Problem[] {
   return secretFieldsOf(document).flatMap(({ field, text }) => {
     const fault = field.startsWith('/authProviders/') ? secretFault(text, field.endsWith('/password')) : undefined
     return fault === undefined ? [] : { field, ...coded('message', fault) }
   })
 }
 
-function weakHashes(document: ConfigurationDocument): Problem[] {
+function weakHashes(document: ExpandedDocument): Problem[] {
   return secretFieldsOf(document)
     .filter(({ field, text }) => field.endsWith('/passwordHash') && isSha1Hash(text))
     .map(({ field }) => ({ field, ...coded('message', authMessages.weakHash()) }))

@@ -4,7 +4,7 @@
  */
 import type { Steps } from '../../base/slices/steps.ts'
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Route } from '../../config/schema/document.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import { reachedRoutes, routesWithDefault } from '../../config/sites/reach.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
@@ -29,7 +29,7 @@ const normalNames = (names: readonly string[]): string[] =>
 
 /** A site that holds on all listeners needs none: those that reach its servers remove its headers anyway. */
 function routesOf(
-  { listeners }: ConfigurationDocument,
+  { listeners }: EffectiveDocument,
   filter: 'auth' | 'spiffe',
   { listener, route, site }: FilterUse<'auth' | 'spiffe'>,
 ): Route[] {
@@ -46,7 +46,7 @@ function addAll(sets: Map<string, Set<string>>, key: string, values: Iterable<st
   for (const value of values) sets.set(key, set.add(value))
 }
 
-export function* trustedHeadersOf(document: ConfigurationDocument): Steps<TrustedHeaders> {
+export function* trustedHeadersOf(document: EffectiveDocument): Steps<TrustedHeaders> {
   const providers = new Map<string | undefined, Source>(
     providersOf(document).map((entry) => [
       entry.name,
@@ -75,7 +75,7 @@ export function* trustedHeadersOf(document: ConfigurationDocument): Steps<Truste
   return Object.fromEntries([...byPool].map(([pool, headers]) => [pool, [...headers].toSorted()]))
 }
 
-function* addPoolsOfSameServers(byPool: Map<string, Set<string>>, { pools }: ConfigurationDocument): Steps {
+function* addPoolsOfSameServers(byPool: Map<string, Set<string>>, { pools }: EffectiveDocument): Steps {
   const byServer = new Map<string, Set<string>>()
   for (const [at, pool] of pools.entries()) {
     const headers = byPool.get(pool.name)

@@ -3,7 +3,7 @@
  * with one key set, and often those of all its tenants. No value can be guessed, so the provider must state them. Pure.
  */
 import { coded } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { authMessages } from './messages/en.ts'
 import type { JwtProvider } from './schema.ts'
 
@@ -21,7 +21,7 @@ function unboundFields({ jwksUrl, issuer, audiences, claims }: JwtProvider): ('a
 }
 
 /** @param current its providers may stay as they are, also under another name */
-export function unboundTokens(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+export function unboundTokens(document: ExpandedDocument, current?: ExpandedDocument): Problem[] {
   const providers = document.authProviders?.jwt ?? []
   const names = new Set(providers.map(({ name }) => name))
   return providers.flatMap((provider, at) => {

@@ -1,6 +1,7 @@
 import test from 'ava'
 import { warningsOf } from '../../config/submission/submission.ts'
 import { validateDocument } from '../../config/validate.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const bound = { issuer: 'https://login.example', audiences: ['shop'] }
 const jwksUrl = 'https://login.example/keys'
@@ -13,7 +14,7 @@ function warnings(provider: object, routes: object[] = []): string {
     listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web', auth: { provider: 'p' }, routes }],
   })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
-  return warningsOf(result.document)
+  return warningsOf(revisionOf(result.document))
     .map(({ field, message }) => `${field} ${message}`)
     .join('\n')
 }

@@ -1,6 +1,6 @@
 /** Authentication settings that are valid, but admit the wrong clients. Pure. */
 import { coded } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import { isDenyRoute } from '../../config/values/guards.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
@@ -8,7 +8,7 @@ import { authMessages } from './messages/en.ts'
 import { identityHeadersOf, normalHeaderName, providersOf } from './schema-providers.ts'
 
 /** A route is selected before authentication has replaced the header. One that refuses such requests is sound. */
-export function routesByIdentity(document: ConfigurationDocument): Problem[] {
+export function routesByIdentity(document: ExpandedDocument): Problem[] {
   const providers = new Map(
     providersOf(document).flatMap((entry) =>
       identityHeadersOf(entry).map(({ name }) => [normalHeaderName(name), entry.name] as const),

@@ -14,7 +14,6 @@ import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { CacheService } from './service/service.ts'
 import { CacheWarmingService } from './service/warming/service.ts'
 import { authorizePurge } from '../../changes/authorization/authorize.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 const maxAuditedCharacters = 300
 
@@ -58,7 +57,7 @@ export function cacheRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       const { all, urls, prefixes, tags } = purge
       const hosts =
         all || tags.length > 0 ? 'any' : [...urls, ...prefixes].map((url) => cacheUrlOf(url)!.split('/', 1)[0]!)
-      const denial = authorizePurge(identityOfRequest(request), hosts, expandSites(context.state().document))
+      const denial = authorizePurge(identityOfRequest(request), hosts, context.state().active)
       if (denial !== undefined) return problem(reply, 'forbidden', denial)
       const actor = actorOf(request, context)
       const detail = coded('detail', describe(purge))

@@ -1,7 +1,7 @@
 /** Lifetimes that would also share personal pages, for the effects of a change. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { usesOf, type SettingsOf } from '../../config/schema/filter-settings.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
 import { durationMs } from '../../config/values/duration.ts'
@@ -17,7 +17,7 @@ function sharesPages({ ttl = [], key }: SettingsOf<'cache'>): boolean {
 }
 
 /** A rule for some paths is taken as a choice of public content. */
-export function* sharedPages(document: ConfigurationDocument): Steps<Hazard[]> {
+export function* sharedPages(document: ExpandedDocument): Steps<Hazard[]> {
   const risks: Hazard[] = []
   for (const { settings, listener, route, site, path, field } of usesOf(document, 'cache')) {
     yield

@@ -1,14 +1,14 @@
 /** Rules of the cache. */
 import { cacheMessages } from './messages/en.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { cacheLimitsOf, diskLimitsOf, extentShare, maxObjectShare } from './values.ts'
 import type { FeatureRules, MemoryNeed } from '../../config/rules/feature.ts'
 
 export const cacheRules: FeatureRules = { check: checkCache, memory }
 
-function memory(document: ConfigurationDocument): MemoryNeed[] {
+function memory(document: ExpandedDocument): MemoryNeed[] {
   if (usesOf(document, 'cache').length === 0) return []
   const disk = document.cacheStore?.disk
   const { maxBytes } = cacheLimitsOf(document.cacheStore)
@@ -18,7 +18,7 @@ function memory(document: ConfigurationDocument): MemoryNeed[] {
   ]
 }
 
-function checkCache(document: ConfigurationDocument, out: ProblemList): void {
+function checkCache(document: ExpandedDocument, out: ProblemList): void {
   const { maxBytes, maxObjectBytes } = cacheLimitsOf(document.cacheStore)
   const limit = Math.floor(maxBytes * maxObjectShare)
   if (maxObjectBytes > limit) out.add('/cacheStore/maxObjectBytes', cacheMessages.objectTooLarge({ limit }))

@@ -1,13 +1,13 @@
 /** Rules of compression. */
 import { compressionMessages } from './messages/en.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 
 export const compressionRules: FeatureRules = { check: checkCompression }
 
-function checkCompression(document: ConfigurationDocument, out: ProblemList): void {
+function checkCompression(document: ExpandedDocument, out: ProblemList): void {
   for (const { settings, field } of usesOf(document, 'compression')) {
     for (const list of ['encodings', 'types'] as const)
       if (settings[list].length === 0) out.add(`${field}/${list}`, compressionMessages.emptyList())

@@ -20,6 +20,7 @@ import { makeCertificate } from '../../traffic/certificates/testing/chain.ts'
 import { ConsulService } from './service/service.ts'
 import { memberTlsOf } from '../../traffic/proxy/route/tls-plan.ts'
 import { submissionErrors, warningsOf } from '../../config/submission/submission.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const source = { name: 'mesh', type: 'consul', connection: 'main', service: 'web', connect: true }
 const pool = { name: 'web', members: [], discover: [source] }
@@ -88,12 +89,12 @@ test('a sidecar never becomes a plain member: not in a mixed pool, and not when 
 test('bug: a sidecar that is also a configured member gets no plaintext while the source omits it', (t) => {
   const members = [{ name: 'sidecar', address: '10.0.0.1', port: 21_000 }]
   const active = documentOf({ pools: [{ ...pool, members }] })
-  t.like(warningsOf(active), [{ field: '/pools/0/members/0' }])
+  t.like(warningsOf(revisionOf(active)), [{ field: '/pools/0/members/0' }])
   const document = documentOf({ pools: [{ ...pool, members, tls: { enabled: false } }] })
   const [expanded] = expandDocument(document, new Map(), []).document.pools
   t.like(memberTlsOf(expanded!)(expanded!.members[0]!), { verify: true, spiffeIds: [] })
-  t.deepEqual(warningsOf(document), [])
-  t.deepEqual(submissionErrors(active), [], 'a file of an earlier release is still accepted')
+  t.deepEqual(warningsOf(revisionOf(document)), [])
+  t.deepEqual(submissionErrors(revisionOf(active)), [], 'a file of an earlier release is still accepted')
 })
 
 test('bug: plaintext members leave service when connect is turned on', (t) => {

@@ -4,7 +4,7 @@ import { coded } from '../../../messages/message.ts'
 import { checkedSources } from '../../config/rules/discovery.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Pool, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Pool, Problem } from '../../config/schema/document.ts'
 import { consulMessages } from './messages/en.ts'
 
 const sourceFields = {
@@ -46,7 +46,7 @@ const isImplicitlyPlain = ({ tls, discover = [] }: Pool): boolean =>
   tls === undefined && discover.some(({ connect }) => connect === true)
 
 /** Nothing identifies a configured member as a sidecar while the source does not list it. */
-function plainMemberWarnings({ pools }: ConfigurationDocument): Problem[] {
+function plainMemberWarnings({ pools }: ExpandedDocument): Problem[] {
   return pools.flatMap((pool, index) =>
     (isImplicitlyPlain(pool) ? pool.members : []).map(({ name }, at) => ({
       field: `/pools/${index}/members/${at}`,
@@ -56,7 +56,7 @@ function plainMemberWarnings({ pools }: ConfigurationDocument): Problem[] {
 }
 
 /** Refuses every setting with which bytes would reach a sidecar outside Haechi's TLS connection. */
-function checkMeshPools({ pools, listeners }: ConfigurationDocument, out: ProblemList): void {
+function checkMeshPools({ pools, listeners }: ExpandedDocument, out: ProblemList): void {
   const meshPools = new Set<string>()
   const refuse = (pool: string | undefined, field: string, setting: string): void => {
     if (pool !== undefined && meshPools.has(pool)) out.add(field, consulMessages.needsTls({ pool, setting }))

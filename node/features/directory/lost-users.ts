@@ -1,6 +1,6 @@
 /** Reports a change of the directory's settings that can suspend its present users. Pure. */
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { StoredUser } from '../../state/types.ts'
 import { normalizeDn } from './dn.ts'
 import { directoryMessages } from './messages/en.ts'
@@ -11,8 +11,8 @@ const groupsOf = ({ roles }: Directory): Set<string> =>
   new Set([...roles.administrator, ...roles.operator, ...roles.viewer].map((group) => normalizeDn(group) ?? group))
 
 export function lostUsers(
-  { directory: before }: ConfigurationDocument,
-  { directory: after }: ConfigurationDocument,
+  { directory: before }: ExpandedDocument,
+  { directory: after }: ExpandedDocument,
   users: readonly Pick<StoredUser, 'name' | 'suspended'>[],
 ): Hazard[] {
   // RADIUS cannot look a user up.

@@ -9,13 +9,14 @@ import { stageOf } from '../../observe/dependencies/warning.ts'
 import { secretDateFinder } from '../../services/expiry/secrets.ts'
 import { storeEntries, tokenEntries } from '../../services/expiry/stored.ts'
 import { dayMs, makeCertificate, makeRevocations } from '../../traffic/certificates/testing/chain.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const example = parse(readFileSync(join(import.meta.dirname, '../../../docs/examples/secret-dates.yaml'), 'utf8'))
 const path = 'outboundProxy/password'
 const datesOf = (change: object) =>
   atOnce(
     secretDateFinder(undefined)({
-      document: validateDocument({ ...example, ...change }).document,
+      active: revisionOf(validateDocument({ ...example, ...change }).document),
       provider: undefined,
     }),
   )
@@ -101,7 +102,9 @@ test('a bundle ends with its next CA that has no successor, and its lists with t
   const certificates = [{ kind: 'authority', name: 'ca', certificates: old.pem + renewed.pem + other.pem, revocations }]
   const { document } = validateDocument({ haechi: 1 })
   const daysAt = (day: number, provider?: object) =>
-    atOnce(storeEntries({ certificates, document, provider }, () => undefined, Date.now() + day * dayMs)).map(
+    atOnce(
+      storeEntries({ certificates, active: revisionOf(document), provider }, () => undefined, Date.now() + day * dayMs),
+    ).map(
       ({ kind, deadline }) => `${kind} ${deadline!.silence ?? Math.round((deadline!.endEpochMs - Date.now()) / dayMs)}`,
     )
   const provider = { settings: '{"authority":"ca"}' }
@@ -111,7 +114,7 @@ test('a bundle ends with its next CA that has no successor, and its lists with t
   const mayBeUnusedAt = (day: number) =>
     atOnce(
       storeEntries(
-        { certificates: structuredClone(certificates), document },
+        { certificates: structuredClone(certificates), active: revisionOf(document) },
         () => undefined,
         Date.now() + day * dayMs,
       ),

@@ -175,15 +175,15 @@ async function store(
   commit: () => Promise<Outcome | undefined>,
 ): Promise<FastifyReply> {
   const { name } = file
-  const { files, document } = context.state()
+  const { files, active } = context.state()
   const known = files.get(name)
   const refusal = files.refusal([file])
   if (refusal !== undefined) return invalidFile(reply, refusal)
-  const users = fileReferences(document).filter((reference) => reference.name === name)
-  const broken = unknownFiles(document, [file]).filter(({ field }) => users.some((user) => user.field === field))
+  const users = fileReferences(active).filter((reference) => reference.name === name)
+  const broken = unknownFiles(active, [file]).filter(({ field }) => users.some((user) => user.field === field))
   if (broken.length > 0)
     return problem(reply, 'in-use', filesMessages.lacksContents({ field: broken[0]!.field }), { problems: broken })
-  const effects = acceptedEffects(reply, await fileHazards(document, known, file))
+  const effects = acceptedEffects(reply, await fileHazards(active, known, file))
   if (effects === undefined) return reply
   if ((await commit()) === undefined) return reply
   const stored = context.state().files.get(name) ?? { ...file, atEpochMs: Date.now() }
@@ -205,7 +205,7 @@ function refusalOf(request: FastifyRequest, kind: StoredFile['kind']): Message |
 }
 
 function viewOf({ chunks, atEpochMs, builtEpochMs, ...file }: StoredFile, context: NodeContext): FileView {
-  const references = fileReferences(context.state().document).filter(({ name }) => name === file.name)
+  const references = fileReferences(context.state().active).filter(({ name }) => name === file.name)
   const replaced = context.state().files.replaced(file.name)
   return {
     ...file,

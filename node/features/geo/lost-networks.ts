@@ -2,11 +2,10 @@
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { GeoDatabase } from '../../traffic/proxy/geo/database.ts'
 import { geoMessages } from './messages/en.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** A weekly update moves far fewer of a rule's networks. */
 const maxLostShare = 0.5
@@ -25,12 +24,12 @@ const lists = [
 
 /** One hazard for each list of a rule that loses most of its networks. */
 export async function lostNetworks(
-  document: ConfigurationDocument,
+  { effective: document }: Revision,
   name: string,
   before: Buffer,
   after: Buffer,
 ): Promise<Hazard[]> {
-  const rules = usesOf(effectiveDocument(document), 'geo').flatMap(({ settings }) =>
+  const rules = usesOf(document, 'geo').flatMap(({ settings }) =>
     lists
       .filter(([list, database]) => document.geoDatabases?.[database] === name && settings[list].length > 0)
       .map(([list, database]) => ({ list, database, values: settings[list].map(normalized) })),

@@ -1,7 +1,7 @@
 /** Country and ASN rules name real countries, have their database, and are on a listener that can apply them. */
 import { geoMessages } from './messages/en.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { countryCodes } from '../../config/values/countries.ts'
 import { variablesIn } from '../../config/values/variables.ts'
@@ -14,7 +14,7 @@ export const geoRules: FeatureRules = { check: checkGeo }
 const geoMatchesOf = matchFinder(({ countries, asns }) => (countries ?? asns) !== undefined)
 const templatesOf = templateFinder((text) => text.includes('geo_'))
 
-function checkGeo(document: ConfigurationDocument, out: ProblemList): void {
+function checkGeo(document: ExpandedDocument, out: ProblemList): void {
   const needs = (database: 'country' | 'asn', field: string): void => {
     if (document.geoDatabases?.[database] === undefined) out.add(field, geoMessages.needsDatabase({ database }))
   }

@@ -109,7 +109,7 @@ async function changeSite(
     document: { ...document, gslb: { ...gslb, sites } },
     ...madeFrom({ document, revision }),
   })
-  if (!('document' in plan)) return refuseChange(reply, context, revision, plan)
+  if (!('next' in plan)) return refuseChange(reply, context, revision, plan)
   const comment = `${action} site ${site}`
   const outcome = await commitAsCaller(reply, context, plan, { kind: 'config-apply', comment })
   if (outcome === undefined) return reply

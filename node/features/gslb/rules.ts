@@ -2,7 +2,7 @@
 import { gslbMessages } from './messages/en.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { gslbLimits, type GslbZone } from './schema.ts'
 import { canonicalName } from '../../config/values/zone-name.ts'
 import { ipv6OnlySites } from './rules/families.ts'
@@ -21,7 +21,7 @@ export const gslbRules: FeatureRules = {
 }
 
 /** Behind NAT, a node listens on all addresses instead. Only that node can tell, so this is not assumed. */
-function reportPorts({ gslb }: ConfigurationDocument): ConfiguredPort[] {
+function reportPorts({ gslb }: ExpandedDocument): ConfiguredPort[] {
   if (gslb === undefined || gslb.sites.length < 2) return []
   return gslb.sites.flatMap(({ name, addresses, port }, index): ConfiguredPort[] =>
     name === gslb.site
@@ -30,7 +30,7 @@ function reportPorts({ gslb }: ConfigurationDocument): ConfiguredPort[] {
   )
 }
 
-function checkGslb(document: ConfigurationDocument, out: ProblemList): void {
+function checkGslb(document: ExpandedDocument, out: ProblemList): void {
   checkDnsListeners(document, out)
   const { gslb } = document
   if (gslb === undefined) return

@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemsOf } from '../../config/rules/feature.ts'
 import { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { readAddressRange } from '../../config/values/address-range.ts'
 import { mergeEdits, profileFields } from './headers.ts'
@@ -13,7 +13,7 @@ import type { KubernetesController, ListenerPolicy } from './schema.ts'
 const domainPattern = /^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/
 const sampleListener = { name: 'sample', address: '127.0.0.1', port: 80 }
 
-export function controllerErrors(document: ConfigurationDocument, problemsOf: ProblemsOf): Problem[] {
+export function controllerErrors(document: ExpandedDocument, problemsOf: ProblemsOf): Problem[] {
   return (document.discovery?.kubernetes ?? []).flatMap(({ controller }, index) => {
     if (controller === undefined) return []
     const { policy, acme } = controller
@@ -91,7 +91,7 @@ function exemptionErrors({ policy }: KubernetesController): Problem[] {
 function policyErrors(
   policy: ListenerPolicy,
   controller: KubernetesController,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   problemsOf: ProblemsOf,
 ): Problem[] {
   const { redirectToHttps: _redirect, tls: _tls, exemptServices: _exempt, ...fields } = policy
@@ -126,7 +126,7 @@ function policyErrors(
 /** Validates a certificate for each domain. */
 function acmeErrors(
   { domains, account, dnsProvider }: NonNullable<KubernetesController['acme']>,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   problemsOf: ProblemsOf,
 ): Problem[] {
   if (!domains.every((domain) => domainPattern.test(domain))) return []

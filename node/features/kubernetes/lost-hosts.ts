@@ -1,13 +1,13 @@
 /** Reports the namespaces that a change of `sharedHosts` takes a served host from. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
 import { maxHazards, type Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { kubernetesPolicyMessages } from './messages/policy-en.ts'
 import { sharingOf } from './service/ingress/sharing.ts'
 import { ownerOf } from './service/model/names.ts'
 
-export function* lostHosts(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Hazard[]> {
+export function* lostHosts(before: ExpandedDocument, after: ExpandedDocument): Steps<Hazard[]> {
   const hazards = new Map<string, Hazard>()
   for (const [at, { name, controller }] of (after.discovery?.kubernetes ?? []).entries()) {
     const former = before.discovery?.kubernetes?.find((one) => one.name === name)?.controller

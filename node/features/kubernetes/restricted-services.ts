@@ -1,11 +1,11 @@
 /** Reports the served Services of type LoadBalancer that a change puts under a policy's allow lists. Pure. */
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { kubernetesPolicyMessages } from './messages/policy-en.ts'
 import { ownerOf } from './service/model/names.ts'
 import { allowListsFor } from './service/policy/services.ts'
 
-export function restrictedServices(before: ConfigurationDocument, after: ConfigurationDocument): Hazard[] {
+export function restrictedServices(before: ExpandedDocument, after: ExpandedDocument): Hazard[] {
   return (after.discovery?.kubernetes ?? []).flatMap(({ name, controller }, at): Hazard | [] => {
     if (controller?.policy?.allow === undefined) return []
     const former = before.discovery?.kubernetes?.find((one) => one.name === name)?.controller

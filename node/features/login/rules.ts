@@ -3,7 +3,7 @@ import { authMessages } from '../auth/exports.ts'
 import { loginMessages } from './messages/en.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Pool } from '../../config/schema/document.ts'
 import type { ForwardProvider, OidcProvider } from './schema.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { unknownName } from '../../config/rules/wording.ts'
@@ -13,7 +13,7 @@ const loopbackHost = /^(localhost|127(\.\d+){3}|\[::1\])$/
 
 export const loginRules: FeatureRules = { check: checkLogin }
 
-function checkLogin(document: ConfigurationDocument, out: ProblemList): void {
+function checkLogin(document: ExpandedDocument, out: ProblemList): void {
   const { forward = [], oidc = [] } = document.authProviders ?? {}
   const pools = new Map(forward.length === 0 ? [] : document.pools.map((pool) => [pool.name, pool]))
   for (const [at, provider] of forward.entries()) checkForward(provider, pools, `/authProviders/forward/${at}`, out)

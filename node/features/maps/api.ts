@@ -99,7 +99,10 @@ function addChanges(app: FastifyInstance, options: RouteOptions): void {
     const { name } = request.params
     const byName = new Map<string, object | undefined>(document.maps?.map((one) => [one.name, one])).set(name, map)
     const maps = [...byName.values()].filter((one) => one !== undefined)
-    const changed = await readDocument({ ...document, maps: maps.length === 0 ? undefined : maps }, document)
+    const changed = await readDocument(
+      { ...document, maps: maps.length === 0 ? undefined : maps },
+      context.state().active.next(document),
+    )
     if (changed.ok) return applyDocument(request, reply, options, expected, changed.document)
     const { problems } = changed
     if (map !== undefined) return invalid(reply, problems)

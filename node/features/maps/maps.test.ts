@@ -12,9 +12,10 @@ import { ProblemList } from '../../config/schema/complete.ts'
 import { editEntries } from './entries.ts'
 import { readMapFile } from './map-file.ts'
 import { mapsRules } from './rules.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 function valid(input: object, known?: ConfigurationDocument): ConfigurationDocument {
-  const result = validateInput(input, { known })
+  const result = validateInput(input, { known: known && revisionOf(known) })
   if (!result.ok) throw new Error(result.problems.map(({ field, message }) => `${field}: ${message}`).join('\n'))
   return frozen(result.document)
 }

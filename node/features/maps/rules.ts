@@ -6,7 +6,7 @@ import { poolsOfMap } from '../../config/rules/pool-maps.ts'
 import { templateFinder } from '../../config/rules/templates.ts'
 import { unknownName } from '../../config/rules/wording.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
 import { parseRequestTemplate, variablesIn } from '../../config/values/variables.ts'
@@ -40,7 +40,7 @@ interface Contents {
 /** The contents of each valid map. Revisions share unchanged maps, so these are checked only once. */
 const checked = new WeakMap<NamedMap, Contents>()
 
-function* checkMaps(document: ConfigurationDocument, out: ProblemList): Steps {
+function* checkMaps(document: ExpandedDocument, out: ProblemList): Steps {
   const { maps = [] } = document
   const count = maps.reduce((sum, { entries }) => sum + entries.length, 0)
   if (count > mapLimits.entries) return out.add('/maps', mapsMessages.tooManyEntries({ max: mapLimits.entries, count }))
@@ -144,7 +144,7 @@ export function checkKey(entry: MapEntry, field: string, out: ProblemList): numb
 }
 
 /** Only literal names count, so that a client can never name a pool. */
-function checkPoolMaps({ maps = [], pools, listeners }: ConfigurationDocument, out: ProblemList): void {
+function checkPoolMaps({ maps = [], pools, listeners }: ExpandedDocument, out: ProblemList): void {
   const users = new Map<NamedMap, string>()
   for (const [i, { routes }] of listeners.entries()) {
     for (const [j, { name, poolMap }] of entriesWith(routes, 'poolMap')) {

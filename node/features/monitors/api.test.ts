@@ -3,6 +3,7 @@ import test from 'ava'
 import { monitorsRules } from './rules.ts'
 import { documentWith } from './testing/documents.ts'
 import { authorize } from '../../changes/authorization/authorize.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const secrets = [{ name: 'key', secret: 'hunter2' }]
 
@@ -25,7 +26,7 @@ test('invalid settings are refused at their field', (t) => {
 
 test('operators change only monitors that have a listener and no secrets', (t) => {
   const may = (before: object, after: object): boolean =>
-    authorize({ role: 'operator' }, documentWith(before), documentWith(after)) === undefined
+    authorize({ role: 'operator' }, revisionOf(documentWith(before)), revisionOf(documentWith(after))) === undefined
   t.true(may({}, { interval: '5m' }))
   t.false(may({}, { listener: undefined }))
   t.false(may({}, { secrets }))

@@ -11,7 +11,6 @@ import { reportsMessages } from './messages/en.ts'
 import { ReportService } from './service/service.ts'
 import { DiskFault } from './service/sheet-files.ts'
 import { recentMonths } from './values.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 export function reportRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'cluster')
@@ -32,7 +31,7 @@ export function reportRoutes(app: FastifyInstance, { context }: RouteOptions): v
     await disk.probe(context.directory)
     try {
       const report = await context.services.get(ReportService).monthReport(month, host)
-      if (host === null || report.sites.length > 0 || siteOf(expandSites(context.state().document), host)) return report
+      if (host === null || report.sites.length > 0 || siteOf(context.state().active.expanded, host)) return report
       return void problem(reply, 'not-found', reportsMessages.unknownSite({ host }))
     } catch (error) {
       if (!(error instanceof DiskFault)) throw error

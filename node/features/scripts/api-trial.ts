@@ -3,10 +3,9 @@ import type { Message } from '../../../messages/message.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { readApart, readDocument } from '../../api/core/document.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import type { ValidationResult } from '../../config/validate.ts'
 import { readAddress } from '../../config/values/address.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { apiMessages } from '../../../messages/en/api.ts'
 import type { ScriptTestBody, ScriptTestView } from './api-schemas.ts'
 import { compileAccepted } from './engine/compile.ts'
@@ -15,12 +14,14 @@ import { scriptTrialMessages } from './messages/trial-en.ts'
 import { scriptRules } from './rules.ts'
 import type { Sample } from './trial/peers.ts'
 import type { TrialWork } from './trial/trial.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** The document with the sources of the drafts, validated. */
 export async function withDrafts(
-  document: ConfigurationDocument,
+  revision: Revision,
   drafts: ScriptTestBody['scripts'] = [],
 ): Promise<ValidationResult> {
+  const document = revision.stored
   if (drafts.length === 0) return { ok: true, document }
   const { scripts = [] } = document
   const problems = drafts.flatMap(({ name }, at) =>
@@ -30,14 +31,14 @@ export async function withDrafts(
   )
   if (problems.length > 0) return { ok: false, problems }
   const replaced = scripts.map((one) => drafts.findLast(({ name }) => name === one.name) ?? one)
-  return readDocument({ ...document, scripts: replaced }, document)
+  return readDocument({ ...document, scripts: replaced }, revision)
 }
 
-export const syntaxProblems = (document: ConfigurationDocument): Problem[] => scriptRules.submissionErrors!(document)
+export const syntaxProblems = (document: ExpandedDocument): Problem[] => scriptRules.submissionErrors!(document)
 
 /** The first thing that the sample names and the document lacks, or its invalid client address. */
-export function sampleProblem(document: ConfigurationDocument, listener: string, sample: Sample): Problem | undefined {
-  const { listeners, pools } = expandSites(document)
+export function sampleProblem(document: ExpandedDocument, listener: string, sample: Sample): Problem | undefined {
+  const { listeners, pools } = document
   if (!listeners.some(({ name, protocol }) => name === listener && protocol.startsWith('http')))
     return fieldProblem('/listener', scriptTrialMessages.notHttp({ name: listener }))
   if (sample.source !== undefined && !readAddress(sample.source).ok)

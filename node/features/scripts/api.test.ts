@@ -3,6 +3,7 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { authorize } from '../../changes/authorization/authorize.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 function documentOf(listener: object, route: object = {}): ConfigurationDocument {
   const routes = [{ name: 'r', respond: {}, ...route }]
@@ -18,8 +19,10 @@ function documentOf(listener: object, route: object = {}): ConfigurationDocument
 test('an operator can neither attach nor detach a script, but can edit its listener', (t) => {
   const scripts = ['one']
   for (const attached of [documentOf({ scripts }), documentOf({}, { scripts })]) {
-    t.truthy(authorize({ role: 'operator' }, attached, documentOf({})))
-    t.truthy(authorize({ role: 'operator' }, documentOf({}), attached))
+    t.truthy(authorize({ role: 'operator' }, revisionOf(attached), revisionOf(documentOf({}))))
+    t.truthy(authorize({ role: 'operator' }, revisionOf(documentOf({})), revisionOf(attached)))
   }
-  t.falsy(authorize({ role: 'operator' }, documentOf({ scripts }), documentOf({ scripts, port: 81 })))
+  t.falsy(
+    authorize({ role: 'operator' }, revisionOf(documentOf({ scripts })), revisionOf(documentOf({ scripts, port: 81 }))),
+  )
 })

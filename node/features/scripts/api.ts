@@ -45,19 +45,21 @@ export function scriptRoutes(app: FastifyInstance, { context }: RouteOptions): v
     },
     async (request, reply) => {
       const { listener, document: given, scripts: drafts, ...sample } = request.body
-      const active = context.state().document
-      const base = given === undefined ? ({ ok: true, document: active } as const) : await readDocument(given, active)
-      const read = base.ok ? await withDrafts(base.document, drafts) : base
+      const { active } = context.state()
+      const base =
+        given === undefined ? ({ ok: true, document: active.stored } as const) : await readDocument(given, active)
+      const read = base.ok ? await withDrafts(active.next(base.document), drafts) : base
       if (!read.ok)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: read.problems })
-      const applied = new Set(active.scripts?.map(({ source }) => source))
+      const applied = new Set(active.stored.scripts?.map(({ source }) => source))
       const hasNewCode = read.document.scripts?.some(({ source }) => !applied.has(source)) === true
       if (hasNewCode && !hasRole(identityOfRequest(request), 'administrator'))
         return problem(reply, 'forbidden', scriptTrialMessages.forbidden())
-      await prepareChecks(read.document)
-      const problems = hasNewCode ? syntaxProblems(read.document) : []
+      const draft = active.next(read.document)
+      await prepareChecks(draft)
+      const problems = hasNewCode ? syntaxProblems(draft.expanded) : []
       if (problems.length > 0) return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems })
-      const fault = sampleProblem(read.document, listener, sample)
+      const fault = sampleProblem(draft.expanded, listener, sample)
       if (fault !== undefined)
         return problem(reply, 'invalid-request', scriptTrialMessages.invalid({ cause: messageAt(fault, 'message') }), {
           problems: [fault],

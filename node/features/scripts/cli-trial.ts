@@ -8,10 +8,10 @@ import type { CommandContext } from '../../cli/core/context.ts'
 import { exit, Failure, printable, type Terminal } from '../../cli/core/terminal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateInput } from '../../config/typed.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import type { ScriptTestView } from './api-schemas.ts'
 import { runSamples, sampleProblem, syntaxProblems, withDrafts } from './api-trial.ts'
 import { mismatches, readSamples, sampleOf, type Samples } from './cli-samples.ts'
+import { Revision } from '../../config/revision/revision.ts'
 
 export interface TestOptions {
   readonly config?: readonly string[]
@@ -44,8 +44,9 @@ export async function testScript(
   if (base?.ok === false) throw new Failure(problemLines(base.problems))
   const document = documentFor(file, readText(terminal, file), input, base?.document)
   const samples = input.tests.map(sampleOf)
+  const { expanded } = new Revision(document)
   for (const [at, sample] of samples.entries()) {
-    const problem = sampleProblem(document, listener, sample)
+    const problem = sampleProblem(expanded, listener, sample)
     if (problem !== undefined)
       throw input.failure({ ...problem, field: `/tests/${at}${problem.field.replace('source', 'from')}` })
   }
@@ -74,7 +75,7 @@ function documentFor(
 ): ConfigurationDocument {
   const name = /[a-z]([a-z0-9-]{0,60}[a-z0-9])?/.exec(parse(file).name.toLowerCase())?.[0] ?? 'script'
   const members = new Map<string, string[]>()
-  const ofBase = (base === undefined ? [] : expandSites(base).pools).flatMap((pool) => [
+  const ofBase = (base === undefined ? [] : new Revision(base).expanded.pools).flatMap((pool) => [
     pool.name,
     ...pool.members.map((one) => `${pool.name}/${one.name}`),
   ])
@@ -94,7 +95,7 @@ function documentFor(
     scripts: [{ name, source }],
     listeners: [{ name: listener, address: '192.0.2.2', port: 80, pool: pools[0]!.name, scripts: [name] }],
   })
-  const problems = result.ok ? syntaxProblems(result.document) : result.problems
+  const problems = result.ok ? syntaxProblems(new Revision(result.document).expanded) : result.problems
   if (result.ok && problems.length === 0) return result.document
   const problem = problems[0]!
   if (problem.field.startsWith('/scripts')) throw new Failure(printable(`${file}: ${problem.message}`))
@@ -105,7 +106,7 @@ function documentFor(
 export async function testRoute(
   context: CommandContext,
   command: Command,
-  { request, document }: TestedRoute,
+  { request, revision }: TestedRoute,
   drafts: readonly string[],
   body = '',
 ): Promise<RouteTestAddition> {
@@ -116,13 +117,14 @@ export async function testRoute(
   })
   const sample = { ...request, headers: [...request.headers], body }
   let result: ScriptTestView
-  if (document === undefined) {
+  if (revision === undefined) {
     const api = await context.connect(command)
     result = await api.call<ScriptTestView>('POST', '/route-test/scripts', { body: { ...sample, scripts } })
   } else {
-    const read = await withDrafts(document, scripts)
+    const read = await withDrafts(revision, scripts)
     if (!read.ok) throw new Failure(problemLines(read.problems))
-    const problem = syntaxProblems(read.document)[0] ?? sampleProblem(read.document, request.listener, sample)
+    const { expanded } = revision.next(read.document)
+    const problem = syntaxProblems(expanded)[0] ?? sampleProblem(expanded, request.listener, sample)
     if (problem !== undefined) throw new Failure(problemLines([problem]))
     result = (await runSamples(read.document, request.listener, [sample]))[0]!
   }

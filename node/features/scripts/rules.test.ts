@@ -3,6 +3,7 @@ import test from 'ava'
 import { submissionSteps } from '../../config/submission/submission.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { scriptRules } from './rules.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const valid = 'export function onRequest(request: ProxyRequest): void {}'
 
@@ -58,6 +59,6 @@ test('scripts are checked ahead, one in each step, and their errors are still re
   const sources = [valid, 'let a = ;', `${valid} // other`]
   const result = validateDocument({ haechi: 1, scripts: sources.map((source, i) => ({ name: `s${i}`, source })) })
   if (!result.ok) throw new Error(result.problems[0]?.message)
-  t.is([...submissionSteps(result.document)].length, sources.length)
+  t.is([...submissionSteps(revisionOf(result.document))].length, sources.length)
   t.like(scriptRules.submissionErrors!(result.document), [{ field: '/scripts/1/source' }])
 })

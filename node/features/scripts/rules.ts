@@ -2,7 +2,7 @@
 import { coded } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { compileScript, tooComplex } from './engine/compile.ts'
@@ -10,7 +10,7 @@ import { scriptsMessages } from './messages/en.ts'
 
 export const scriptRules: FeatureRules = { check, prepareSubmission, submissionErrors, warnings }
 
-function check(document: ConfigurationDocument, out: ProblemList): void {
+function check(document: ExpandedDocument, out: ProblemList): void {
   const names = (document.scripts ?? []).map(({ name }) => name)
   for (const [i, name] of names.entries())
     if (names.indexOf(name) < i) out.add(`/scripts/${i}/name`, scriptsMessages.duplicate({ name }))
@@ -26,7 +26,7 @@ function check(document: ConfigurationDocument, out: ProblemList): void {
 /** A timeout is not cached, because the node may only have been busy. It is passed to the next check alone. */
 const timedOut = new WeakSet<object>()
 
-function* prepareSubmission({ scripts = [] }: ConfigurationDocument): Steps {
+function* prepareSubmission({ scripts = [] }: ExpandedDocument): Steps {
   for (const script of scripts) {
     timedOut.delete(script)
     if (compileScript(script.source) === tooComplex) return void timedOut.add(script)
@@ -34,7 +34,7 @@ function* prepareSubmission({ scripts = [] }: ConfigurationDocument): Steps {
   }
 }
 
-function submissionErrors({ scripts = [] }: ConfigurationDocument): Problem[] {
+function submissionErrors({ scripts = [] }: ExpandedDocument): Problem[] {
   const problems: Problem[] = []
   for (const [i, script] of scripts.entries()) {
     const result = timedOut.delete(script) ? tooComplex : compileScript(script.source)
@@ -46,7 +46,7 @@ function submissionErrors({ scripts = [] }: ConfigurationDocument): Problem[] {
   return problems
 }
 
-function warnings(document: ConfigurationDocument): Problem[] {
+function warnings(document: ExpandedDocument): Problem[] {
   if (document.scripts === undefined) return []
   const used = new Set(usesOf(document, 'scripts').flatMap(({ settings }) => settings))
   const pools = new Set(document.pools.map(({ name }) => name))

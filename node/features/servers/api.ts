@@ -82,7 +82,7 @@ export function serverRoutes(app: FastifyInstance, options: RouteOptions): void 
           'in-use',
           serversMessages.stateFromName({ address, state: named.state, name: named.address }),
         )
-      const next = await readDocument(withServer(document, address, state, disableAt), document)
+      const next = await readDocument(withServer(document, address, state, disableAt), context.state().active)
       return next.ok ? applyDocument(request, reply, options, expected, next.document) : invalid(reply, next.problems)
     },
   )

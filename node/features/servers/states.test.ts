@@ -11,6 +11,7 @@ import type { PoolView } from '../../observe/schemas.ts'
 import { ActiveMembers } from '../../traffic/discovery/active-members.ts'
 import { serversRules } from './rules.ts'
 import { serverViews } from './views.ts'
+import { effectiveOf, revisionOf } from '../../config/testing/revisions.ts'
 
 const read = validateInput({
   pools: [
@@ -34,7 +35,7 @@ const draining = (address: string): ConfigurationDocument => ({ ...base, servers
 const newMembers = () => new ActiveMembers({ log: () => {}, healthOf: () => 'up' })
 const statesIn = ({ pools }: ConfigurationDocument) =>
   pools.map(({ members }) => members.map(({ state }) => state).join())
-const expansion = newMembers().view(base, discovery)
+const expansion = newMembers().view(effectiveOf(base), discovery)
 const live = expansion.document.pools.map(({ name, members }) => ({
   name,
   members: members.map((member) => ({ ...member, health: 'up', active: 1 })),
@@ -43,15 +44,30 @@ const live = expansion.document.pools.map(({ name, members }) => ({
 
 test('a drained address covers members that are discovered later, and a disabled member stays disabled', (t) => {
   const [members, document] = [newMembers(), draining('10.0.0.1')]
-  members.update(document, new Map())
-  t.deepEqual(statesIn(members.update(document, discovery)), ['drain,disabled', 'drain,enabled', 'drain', 'enabled'])
-  t.deepEqual(statesIn(members.update(base, discovery)), ['enabled,disabled', 'enabled,enabled', 'enabled', 'enabled'])
+  members.update(effectiveOf(document), new Map())
+  t.deepEqual(statesIn(members.update(effectiveOf(document), discovery)), [
+    'drain,disabled',
+    'drain,enabled',
+    'drain',
+    'enabled',
+  ])
+  t.deepEqual(statesIn(members.update(effectiveOf(base), discovery)), [
+    'enabled,disabled',
+    'enabled,enabled',
+    'enabled',
+    'enabled',
+  ])
 })
 
 test('a drained DNS name covers its addresses in all pools', (t) => {
   const document = draining('app.test')
-  t.deepEqual(statesIn(newMembers().update(document, discovery)), ['drain,disabled', 'drain,drain', 'drain', 'enabled'])
-  t.like(atOnce(serverViews({ document, discovery }, live)), [
+  t.deepEqual(statesIn(newMembers().update(effectiveOf(document), discovery)), [
+    'drain,disabled',
+    'drain,drain',
+    'drain',
+    'enabled',
+  ])
+  t.like(atOnce(serverViews({ active: revisionOf(document), discovery }, live)), [
     { address: 'app.test', state: 'drain', active: 5 },
     { address: '10.0.0.1', state: 'drain', active: 4, hostNames: ['app.test'] },
     { address: '10.0.0.2', state: 'drain' },
@@ -61,17 +77,17 @@ test('a drained DNS name covers its addresses in all pools', (t) => {
 
 test('a member that is kept until its source responds is drained too', (t) => {
   const members = newMembers()
-  members.update(base, discovery)
-  t.is(statesIn(members.update(draining('10.0.0.1'), new Map()))[2], 'drain')
+  members.update(effectiveOf(base), discovery)
+  t.is(statesIn(members.update(effectiveOf(draining('10.0.0.1')), new Map()))[2], 'drain')
 })
 
 test('a later revision rebuilds no pool of a drained server', (t) => {
-  const [first, second] = [0, 1].map(() => newMembers().update(draining('10.0.0.1'), discovery).pools)
+  const [first, second] = [0, 1].map(() => newMembers().update(effectiveOf(draining('10.0.0.1')), discovery).pools)
   for (const [at, pool] of first!.entries()) t.is(second![at], pool)
 })
 
 test('the review sees that a drain takes the last discovered member of a pool', (t) => {
-  const { pools } = withServerOverrides(draining('10.0.0.1'), discovery, live)
+  const { pools } = withServerOverrides(revisionOf(draining('10.0.0.1')), discovery, live).expanded
   t.deepEqual(
     pools.map((pool, at) => canServe(pool, base.pools[at], live[at])),
     [false, true, false, true],
@@ -109,7 +125,7 @@ const withDeadline: Record<string, (entry: object) => ConfigurationDocument> = {
 
 for (const [field, documentWith] of Object.entries(withDeadline))
   test(`${field} drains until its deadline, is disabled after it, and has none in another state`, (t) => {
-    const states = (entry: object) => statesIn(newMembers().update(documentWith(entry), discovery))
+    const states = (entry: object) => statesIn(newMembers().update(effectiveOf(documentWith(entry)), discovery))
     t.notDeepEqual(states({ state: 'drain' }), states({ state: 'disabled' }))
     t.deepEqual(states({ state: 'drain', disableAt: future }), states({ state: 'drain' }))
     t.deepEqual(states({ state: 'drain', disableAt: past }), states({ state: 'disabled' }))
@@ -128,10 +144,10 @@ test('a deadline that passes asks for an update, which disables the member', asy
   })
   const { promise, resolve } = Promise.withResolvers<void>()
   const members = new ActiveMembers({ log: () => {}, healthOf: () => 'up', onDeadline: resolve })
-  members.update(document, discovery)
+  members.update(effectiveOf(document), discovery)
   const keepAlive = setInterval(() => {}, 1000)
   await promise
   clearInterval(keepAlive)
-  t.is(statesIn(members.update(document, discovery))[3], 'disabled')
-  t.is(statesIn(members.view(document, discovery).document)[3], 'disabled')
+  t.is(statesIn(members.update(effectiveOf(document), discovery))[3], 'disabled')
+  t.is(statesIn(members.view(effectiveOf(document), discovery).document)[3], 'disabled')
 })

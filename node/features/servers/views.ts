@@ -1,12 +1,12 @@
 /** Groups the members of all pools by address. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import { serverKey } from '../../config/schema/effective.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { isServiceName } from '../../config/values/host-name.ts'
 import type { PoolView } from '../../observe/schemas.ts'
 import type { DiscoveryResults } from '../../state/discovery.ts'
 import { addressesOfServer, serverStatesOf } from '../../traffic/discovery/server-states.ts'
 import type { ServerView } from './api-schemas.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /**
  * In the order of the pools, after the entries of `servers`. A DNS name is listed only if it has such an entry or no
@@ -14,7 +14,7 @@ import type { ServerView } from './api-schemas.ts'
  * @param only a `serverKey`, which can be any member's DNS name
  */
 export function* serverViews(
-  { document, discovery }: { readonly document: ConfigurationDocument; readonly discovery: DiscoveryResults },
+  { active: { expanded: document }, discovery }: { readonly active: Revision; readonly discovery: DiscoveryResults },
   pools: readonly PoolView[],
   only?: string,
 ): Steps<ServerView[]> {

@@ -5,7 +5,6 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { freePort } from '../../../testing/ports.ts'
 import { addressOf } from '../../api/routes/config/trial-request.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { monitoredAddress } from '../../config/schema/monitored-vip.ts'
 import { TestProxy } from '../../traffic/proxy/testing/proxy.ts'
 import { SiteDraft } from './edit/draft.ts'
@@ -13,6 +12,7 @@ import { editSite } from './edit/edit.ts'
 import { settingsOf } from './edit/settings.ts'
 import { outcomeOf, valid } from './testing/drafts.ts'
 import { startServer } from './testing/visits.ts'
+import { expandedOf, revisionOf } from '../../config/testing/revisions.ts'
 
 const [outer, inner, third] = ['127.0.3.1', '127.0.3.2', '127.0.3.3']
 const store = { certificates: [], hostsOf: () => undefined }
@@ -77,7 +77,7 @@ test.serial('the address in a PROXY header does not count as the one that the cl
 
 test('tests and monitors of a site connect to its own address', (t) => {
   for (const listener of [{ addresses: [outer, inner] }, { address: '0.0.0.0' }]) {
-    const document = expandSites(valid(documentWith(listener)))
+    const document = expandedOf(valid(documentWith(listener)))
     t.is(addressOf(document, document.listeners[0], 'admin.test'), inner)
     t.is(monitoredAddress(document, document.listeners[0], new URL(`http://admin.test:${port}/`)), inner)
   }
@@ -86,7 +86,7 @@ test('tests and monitors of a site connect to its own address', (t) => {
 test('commands show, add and remove the addresses of a site on a shared listener, which stays as it is', (t) => {
   const edited = (document, body) => outcomeOf(document, 'admin.test', store, (draft) => editSite(draft, body)).document
   const shown = (document) =>
-    settingsOf(SiteDraft.of(document, 'admin.test', store)).addresses.map(({ address }) => address)
+    settingsOf(SiteDraft.of(revisionOf(document), 'admin.test', store)).addresses.map(({ address }) => address)
   for (const listener of [{ addresses: [outer, inner, third] }, { address: '0.0.0.0' }]) {
     const before = valid(documentWith(listener))
     t.deepEqual(shown(before), [inner])

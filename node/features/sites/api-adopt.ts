@@ -10,7 +10,6 @@ import { adopt } from './adopt/adopt.ts'
 import { AdoptionPreview, HostParameter as params } from './api-schemas.ts'
 import { siteMessages } from './messages/en.ts'
 import { Findings } from './edit/findings.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { storeOf } from '../../traffic/certificates/selection.ts'
 import { readDocument } from '../../api/core/document.ts'
 
@@ -19,17 +18,17 @@ export function siteAdoptionRoutes(app: FastifyInstance, options: RouteOptions):
   const changeRoutes = changeRoutesOf(app, options.context)
   /** Undefined: the error response has been sent. */
   const prepare = async (reply: FastifyReply, name?: string) => {
-    const { document: stored, revision, certificates } = options.context.state()
-    const document = expandSites(stored)
+    const { active, revision, certificates } = options.context.state()
+    const document = active.expanded
     const host = name?.toLowerCase()
     if (host !== undefined && listenersOf(document, host).length === 0)
       return void problem(reply, 'not-found', siteMessages.noSite({ host }))
     const out = new Findings()
     const next = await inSlices(
-      adopt(stored, host === undefined ? siteNames(document) : [host], storeOf(certificates), out),
+      adopt(active, host === undefined ? siteNames(document) : [host], storeOf(certificates), out),
     )
     const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }
-    const read = await readDocument(next.document, stored)
+    const read = await readDocument(next.document, active)
     if (!read.ok) return void invalid(reply, read.problems)
     return {
       document: read.document,

@@ -42,7 +42,6 @@ import { removeSite } from './edit/removal.ts'
 import { settingsOf } from './edit/settings.ts'
 import { siteMessages } from './messages/en.ts'
 import { storeOf } from '../../traffic/certificates/selection.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { resultsOf } from './edit/results.ts'
 
 type Change<Result> = (draft: SiteDraft) => Result | Promise<Result>
@@ -106,7 +105,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     async ({ params: { host }, query }, reply) => {
       const draft = draftOf(reply, context, host)
       if (draft === undefined) return reply
-      const adoptable = new SiteMoves(draft.stored, draft.hosts).moves.length
+      const adoptable = new SiteMoves(draft.revision, draft.hosts).moves.length
       const settings = { revision: context.state().revision, ...settingsOf(draft), adoptable }
       const previous = query.previous === true ? await inSlices(previousOf(context.state(), draft)) : undefined
       return { ...settings, ...(previous && { previous }) }
@@ -218,7 +217,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
 /** Undefined: the error response has been sent. */
 function draftOf(reply: FastifyReply, context: NodeContext, host: string): SiteDraft | undefined {
   const state = context.state()
-  const draft = SiteDraft.of(state.document, host, storeOf(state.certificates))
+  const draft = SiteDraft.of(state.active, host, storeOf(state.certificates))
   return draft ?? void problem(reply, 'not-found', siteMessages.noSite({ host }))
 }
 
@@ -229,20 +228,20 @@ async function prepare<Result>(
   host: string,
   change: Change<Result>,
 ): Promise<Prepared<Result> | undefined> {
-  const { document, revision } = context.state()
+  const { active, revision } = context.state()
   const draft = draftOf(reply, context, host)
   if (draft === undefined) return undefined
   const result = await change(draft)
   await inSlices(followMounts(draft))
   const { out } = draft
   if (out.problems.length > 0) return void invalid(reply, out.problems)
-  const read = await readDocument(draft.stored, document)
+  const read = await readDocument(draft.stored, active)
   if (!read.ok)
     return void invalid(
       reply,
       read.problems.map((one) => out.inRequest(one)),
     )
-  const next = expandSites(read.document)
+  const next = active.next(read.document)
   const results = await inSlices(resultsOf(draft, next))
   if (draft.hasNewHealthPath && out.problems.length === 0 && !context.state().isPassive)
     await tryHealthPath(draft, next, context)
@@ -251,8 +250,8 @@ async function prepare<Result>(
     draft.trials.length > 0 &&
     out.problems.length === 0 &&
     !context.state().isPassive &&
-    (await inTurn(() => authorize(identityOfRequest(reply.request), document, read.document))) === undefined
-  const triedPools = mayTry ? await tryNewServers(draft, next, context) : []
+    (await inTurn(() => authorize(identityOfRequest(reply.request), active, next))) === undefined
+  const triedPools = mayTry ? await tryNewServers(draft, next.expanded, context) : []
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }
   const preview = { revision, host: draft.host, ...texts }

@@ -55,7 +55,7 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
     },
     async (request, reply) => {
       const { id } = request.params
-      const survey = await context.services.get(ExposureService).survey(context.state().document)
+      const survey = await context.services.get(ExposureService).survey(context.state().active)
       const ways = new Map([...survey.ways.values()].flat().map((way) => [way.id, way]))
       const named = waysWithId(context, survey, id)
       if (named.length === 0) return problem(reply, 'not-found', exposureMessages.noFinding({ id }))
@@ -89,7 +89,7 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
       // The record of a way that no longer exists can be removed too.
       const survey = entries.has(id)
         ? undefined
-        : await context.services.get(ExposureService).survey(context.state().document)
+        : await context.services.get(ExposureService).survey(context.state().active)
       const keys = survey === undefined ? [id] : waysWithId(context, survey, id).map((way) => way.id)
       const writes = keys.filter((key) => entries.has(key)).map((key) => ({ key, value: null }))
       if (writes.length === 0) return problem(reply, 'not-found', exposureMessages.notAccepted({ id }))
@@ -114,8 +114,8 @@ const withText = <Item extends { readonly message: Message }>({ message, ...item
 const placeOfWay = ({ id, host, listener, url }: WayAround) => ({ id, host, listener, url })
 
 async function exposureOf(context: NodeContext, host: string | undefined): Promise<Exposure> {
-  const { document, revision } = context.state()
-  const survey = await context.services.get(ExposureService).survey(document)
+  const { active, revision } = context.state()
+  const survey = await context.services.get(ExposureService).survey(active)
   const { rows, notChecked } = await inSlices(tableOf(survey, host))
   const { entries } = context.state().records('exposure')
   const withUnknownHosts = new Set(rows.filter((row) => row.host === '').map(({ listener }) => listener))

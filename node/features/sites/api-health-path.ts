@@ -1,12 +1,12 @@
 /** Tries a new health path before it is applied, because a mistyped one would take all servers down. */
 import { messageAt } from '../../../messages/message.ts'
 import type { NodeContext } from '../../api/core/context.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { SiteDraft } from './edit/draft.ts'
 import { mainPoolsOf } from './edit/pool-settings.ts'
 import { memberText } from './edit/servers.ts'
 import { siteMessages } from './messages/en.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 const maxServers = 8
 const timeoutMs = 5000
@@ -17,11 +17,11 @@ const timeoutMs = 5000
  */
 export async function tryHealthPath(
   { original, host, store, out }: SiteDraft,
-  next: ConfigurationDocument,
+  next: Revision,
   prober: Pick<NodeContext, 'tryMember'>,
 ): Promise<void> {
-  const poolsIn = (document: ConfigurationDocument, name: string) => mainPoolsOf(new SiteDraft(document, name, store))
-  const before = poolsIn(original.stored, original.hosts[0]!)
+  const poolsIn = (revision: Revision, name: string) => mainPoolsOf(new SiteDraft(revision, name, store))
+  const before = poolsIn(original.revision, original.hosts[0]!)
   for (const pool of poolsIn(next, host)) {
     const old = before.find(({ members }) => same(members, pool.members))
     if (old === undefined || same(old.healthCheck, pool.healthCheck)) continue

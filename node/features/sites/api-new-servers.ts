@@ -1,7 +1,7 @@
 /** Tries the servers that a site moves to, because a mistyped address would take it down. */
 import { messageAt } from '../../../messages/message.ts'
 import type { NodeContext } from '../../api/core/context.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { SiteDraft } from './edit/draft.ts'
 import { memberText } from './edit/servers.ts'
 import { siteMessages } from './messages/en.ts'
@@ -16,7 +16,7 @@ const timeoutMs: number = 5000
  */
 export async function tryNewServers(
   { trials, isForced, out }: SiteDraft,
-  next: ConfigurationDocument,
+  next: ExpandedDocument,
   prober: Pick<NodeContext, 'tryMember'>,
 ): Promise<string[]> {
   const passed: string[] = []

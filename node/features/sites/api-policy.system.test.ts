@@ -5,9 +5,9 @@ import { atOnce } from '../../base/slices/steps.ts'
 import { compareGuards } from '../../changes/exposure/compare.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { idleSiteSettings } from '../../config/submission/idle-site-settings.ts'
 import { commandLevel } from '../../state/level.ts'
+import { expandedOf, revisionOf } from '../../config/testing/revisions.ts'
 
 const hosts = ['shop.test']
 const site = '/sites/shop.test'
@@ -47,7 +47,7 @@ async function start({ context }: ExecutionContext<any>, sections: object) {
   }
   await send('PUT', '/config', { pools, accessLists: [{ name: 'office', prefixes: ['10.0.0.0/8'] }], ...sections })
   const stored = async (): Promise<ConfigurationDocument> => (await config()).document
-  const expanded = async () => expandSites(await stored())
+  const expanded = async () => expandedOf(await stored())
   return { send, stored, expanded, before: await stored() }
 }
 
@@ -72,7 +72,7 @@ test('a path is refused and opened beside the stored copies of a release', async
   await send('PATCH', site, { rules: [{ path: '/old', status: 403 }] })
   const before = await stored()
   await send('PATCH', site, { rules: [{ path: '/extra', status: 403 }] })
-  const { opened, closed } = atOnce(compareGuards(before, await stored()))
+  const { opened, closed } = atOnce(compareGuards(revisionOf(before), revisionOf(await stored())))
   t.deepEqual(opened, [])
   for (const host of ['shop.test', '127.0.0.1'])
     t.true(
@@ -94,7 +94,7 @@ test('bug: after new servers, the old ones behind the default pool keep the refu
   t.regex((await moveTo('192.0.2.7:80')).results.join(), /old servers in pool shop/)
   await moveTo('192.0.2.8:80')
   t.notRegex((await send('PUT', `${site}/maintenance`, { enabled: true })).results.join(), /IP address/)
-  const { opened, closed } = atOnce(compareGuards(before, await stored()))
+  const { opened, closed } = atOnce(compareGuards(revisionOf(before), revisionOf(await stored())))
   t.deepEqual([opened, closed.map(({ host }) => host)], [[], hosts])
   await send('PUT', `${site}/maintenance`, { enabled: false })
   t.regex((await send('PATCH', site, { rules: [{ path: '/x', status: 403 }] })).results.join(), /IP address/)

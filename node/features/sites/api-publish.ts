@@ -20,7 +20,6 @@ import type { CertificateStore } from './edit/certificate-choice.ts'
 import { publish } from './publish/publish.ts'
 import { certificateFaults } from './api-server-certificates.ts'
 import { authorize } from '../../changes/authorization/authorize.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 /** Previews that connect to servers: this many at once for a user, and then one in each interval. */
 const burst = 30
@@ -57,13 +56,13 @@ export function sitePublishRoutes(app: FastifyInstance, options: RouteOptions): 
       response: { 200: SitePreview },
     },
     async (request, reply) => {
-      const { document } = context.state()
+      const { active } = context.state()
       const next = await prepare(request.body, context)
       if ('problems' in next) return invalid(reply, next.problems)
-      const denial = await inTurn(() => authorize(identityOfRequest(request), document, next.document))
+      const denial = await inTurn(() => authorize(identityOfRequest(request), active, active.next(next.document)))
       if (denial !== undefined) return problem(reply, 'forbidden', denial.forbidden)
-      const names = new Set(expandSites(document).pools.map(({ name }) => name))
-      const added = expandSites(next.document).pools.find(({ name }) => !names.has(name))
+      const names = new Set(active.expanded.pools.map(({ name }) => name))
+      const added = active.next(next.document).expanded.pools.find(({ name }) => !names.has(name))
       if (added?.tls?.verify !== true || context.state().isPassive) return next.preview
       if (pace.take(identityOfRequest(request).name, now()) > 0) return next.preview
       const { warnings, rejectsServers } = await certificateFaults(added, context)
@@ -77,7 +76,7 @@ type Prepared =
   | { readonly problems: readonly Problem[] }
 
 async function prepare({ certificateHosts, ...body }: PreviewBody, context: NodeContext): Promise<Prepared> {
-  const { document, revision, certificates } = context.state()
+  const { active, revision, certificates } = context.state()
   const store: CertificateStore = {
     certificates,
     hostsOf(name) {
@@ -87,11 +86,11 @@ async function prepare({ certificateHosts, ...body }: PreviewBody, context: Node
       return certificateHosts && new Set(certificateHosts.map((host) => host.toLowerCase()))
     },
   }
-  const { out: findings, site: published } = await inSlices(publish(document, store, body))
+  const { out: findings, site: published } = await inSlices(publish(active, store, body))
   if (published === undefined) return findings
   const { input, ...site } = published
-  const read = await readDocument(input, document)
-  const found = read.ok ? await inTurn(() => submissionProblems(read.document, context)) : read.problems
+  const read = await readDocument(input, active)
+  const found = read.ok ? await inTurn(() => submissionProblems(active.next(read.document), context)) : read.problems
   const notUploaded = certificateHosts && apiMessages.unknownCertificate({ name: body.certificate ?? '' }).text
   const problems = found.filter(({ message }) => message !== notUploaded).map((one) => findings.inRequest(one))
   if (!read.ok || problems.length > 0) return { problems }

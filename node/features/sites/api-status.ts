@@ -15,14 +15,13 @@ import { siteMessages } from './messages/en.ts'
 import { type Selection, selectionOf, storeOf } from '../../traffic/certificates/selection.ts'
 import { SiteTrafficService } from './service/traffic.ts'
 import { siteOf } from './site.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 const Query = ClosedObject({ range: Type.Optional(TrafficRange) })
 
 function* statusOfSites(context: RouteOptions['context']): Steps<SiteStatus[]> {
   const state = context.state()
   const { certificates } = state
-  const document = expandSites(state.document)
+  const document = state.active.expanded
   const store = storeOf(certificates)
   const traffic = context.services.get(SiteTrafficService)
   const selections = new Map<string, Selection>()
@@ -67,7 +66,7 @@ export function siteStatusRoutes(app: FastifyInstance, { context }: RouteOptions
       response: { 200: SiteTraffic },
     },
     async ({ params: { host }, query: { range = '1h' } }, reply) => {
-      const site = siteOf(context.state().document, host)
+      const site = siteOf(context.state().active.expanded, host)
       if (site === undefined) return problem(reply, 'not-found', siteMessages.noSite({ host }))
       return context.services.get(SiteTrafficService).view(site.host, range)
     },
@@ -84,11 +83,11 @@ export function siteStatusRoutes(app: FastifyInstance, { context }: RouteOptions
     },
     async ({ params: { host } }, reply) => {
       const state = context.state()
-      const site = siteOf(state.document, host)
+      const site = siteOf(state.active.expanded, host)
       if (site === undefined) return problem(reply, 'not-found', siteMessages.noSite({ host }))
       const store = storeOf(state.certificates)
       const found: SiteCertificate[] = []
-      for (const { name, tls } of expandSites(state.document).listeners) {
+      for (const { name, tls } of state.active.expanded.listeners) {
         if (tls === undefined || !site.listeners.some((listener) => listener.name === name)) continue
         const select = await inSlices(selectionOf(tls, store))
         const stored = state.certificate(select(site.host) ?? '')

@@ -17,7 +17,6 @@ import { HostParameter, type Site, SiteTest, SiteTestQuery } from './api-schemas
 import { siteMessages } from './messages/en.ts'
 import { siteOf, urlOf } from './site.ts'
 import { checkOf, judgeCertificate, judgeRedirect, judgeResponse, type Trial, worstState } from './verdict.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 /** Tests that a user may start at once, and then one in each interval. */
 const burst = 30
@@ -40,7 +39,7 @@ export function siteTestRoutes(app: FastifyInstance, { context, now }: RouteOpti
     },
     (request, reply) => {
       const { host } = request.params
-      const document = expandSites(context.state().document)
+      const document = context.state().active.expanded
       const site = siteOf(document, host)
       if (site === undefined) return problem(reply, 'not-found', siteMessages.noSite({ host }))
       const { listener: name = site.listeners[0]!.name } = request.query
@@ -58,7 +57,7 @@ export function siteTestRoutes(app: FastifyInstance, { context, now }: RouteOpti
 }
 
 async function testSite(site: Site, listener: HttpListener, context: NodeContext): Promise<SiteTest> {
-  const document = expandSites(context.state().document)
+  const document = context.state().active.expanded
   const host = site.host.replace('*', 'haechi-test')
   const address = addressOf(document, listener, host)
   const redirects = ({ redirectToHttps, routes }: HttpListener): boolean =>
@@ -112,7 +111,7 @@ async function send(host: string, address: string, listener: HttpListener, conte
 /** The listener's managed certificate for the host, while it has not been issued. */
 function awaitedCertificate(host: string, { tls }: HttpListener, context: NodeContext): ManagedCertificate | undefined {
   const state = context.state()
-  const plans = plansOf(state.document)
+  const plans = plansOf(state.active)
   const plan = tls?.certificates
     .flatMap((name) => plans.get(name) ?? [])
     .find(({ name, hosts }) => certificateCovers(new Set(hosts), host) && state.certificate(name) === undefined)
@@ -122,7 +121,7 @@ function awaitedCertificate(host: string, { tls }: HttpListener, context: NodeCo
 
 /** Probes the site's first server, to say why none has responded. */
 async function failingServer(site: Site, context: NodeContext): Promise<Parameters<typeof judgeResponse>[2]> {
-  const pool = expandSites(context.state().document).pools.find(({ name }) => name === site.pools[0])
+  const pool = context.state().active.expanded.pools.find(({ name }) => name === site.pools[0])
   const member = pool?.members.find(({ state }) => state === 'enabled')
   if (pool === undefined || member === undefined) return undefined
   const probe = await context.tryMember(pool, member, timeoutMs)

@@ -21,7 +21,7 @@ export function siteRoutes(app: FastifyInstance, { context }: RouteOptions): voi
       response: { 200: Type.Array(Site) },
     },
     async (_request, reply) => {
-      const sites = await inSlices(sitesOf(context.state().document))
+      const sites = await inSlices(sitesOf(context.state().active.expanded))
       return reply.type('application/json; charset=utf-8').send(jsonBody(sites))
     },
   )
@@ -30,6 +30,6 @@ export function siteRoutes(app: FastifyInstance, { context }: RouteOptions): voi
     '/sites/:host',
     { access: 'viewer', summary: 'One site', params: HostParameter, response: { 200: Site } },
     ({ params: { host } }, reply) =>
-      siteOf(context.state().document, host) ?? problem(reply, 'not-found', siteMessages.noSite({ host })),
+      siteOf(context.state().active.expanded, host) ?? problem(reply, 'not-found', siteMessages.noSite({ host })),
   )
 }

@@ -2,12 +2,12 @@
 import test from 'ava'
 import { freePort } from '../../../testing/ports.ts'
 import { followRenames, noNames } from '../../config/change/persistence-names.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { TestProxy } from '../../traffic/proxy/testing/proxy.ts'
 import { setCanary } from './edit/canary.ts'
 import { editSite } from './edit/edit.ts'
 import { outcomeOf, valid } from './testing/drafts.ts'
 import { startServer, visit } from './testing/visits.ts'
+import { expandedOf } from '../../config/testing/revisions.ts'
 
 const store = { certificates: [], hostsOf: () => undefined }
 const servers = await Promise.all(Array.from({ length: 4 }, startServer))
@@ -22,9 +22,9 @@ async function startSite(t, persistence) {
   let document = valid({ sites: [{ name: 'shop', hosts: ['shop.test'], listen, servers: textsOf(old), persistence }] })
   let [names, revision, visitorCount] = [noNames, 0, 0]
   const apply = async (changed) => {
-    names = followRenames(document, changed, names)
+    names = followRenames(expandedOf(document), expandedOf(changed), names)
     document = changed
-    await proxy.proxy.apply(++revision, expandSites(document), names)
+    await proxy.proxy.apply(++revision, expandedOf(document), names)
   }
   await apply(document)
   const serverOf = async (visitor) =>

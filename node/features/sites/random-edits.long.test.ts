@@ -6,7 +6,6 @@ import test, { type ExecutionContext } from 'ava'
 import { createHash } from 'node:crypto'
 import { freePort } from '../../../testing/ports.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { referencesIn } from '../../config/sites/references.ts'
 import { nameLike } from '../../config/sites/route-hosts.ts'
 import { submissionErrors } from '../../config/submission/submission.ts'
@@ -22,6 +21,7 @@ import { settingsOf } from './edit/settings.ts'
 import { completed, initialSites, sources } from './testing/configurations.ts'
 import { MoveSequence } from './testing/move-sequence.ts'
 import { startServer, visit, type Visit } from './testing/visits.ts'
+import { expandedOf, revisionOf } from '../../config/testing/revisions.ts'
 
 const seed = process.env['HAECHI_SEED'] ?? '1'
 const [sequenceCount, stepsPerSequence] = [Number(process.env['HAECHI_SEQUENCES'] ?? 60), 10]
@@ -264,7 +264,7 @@ function drawEdit(situation: Situation, { pools }: ConfigurationDocument): Edit 
 function submit(before: ConfigurationDocument, host: string, edit: Edit): ConfigurationDocument | string {
   try {
     const { document } = outcomeOf(before, host, store, edit.change)
-    return submissionErrors(document, before)[0]?.message ?? document
+    return submissionErrors(revisionOf(document), revisionOf(before))[0]?.message ?? document
   } catch (error) {
     if (error.cause === undefined) throw error
     return error.cause
@@ -278,7 +278,7 @@ function leftovers(before: ConfigurationDocument, after: ConfigurationDocument, 
     routes: one.routes.filter(({ name }) => !/-removed(-\d+)?$/.test(name)),
   }))
   const text = JSON.stringify({ ...after, listeners })
-  const [used, usedNow] = [before, after].map((one) => referencesIn(expandSites(one), 'pool'))
+  const [used, usedNow] = [before, after].map((one) => referencesIn(expandedOf(one), 'pool'))
   const pools = after.pools.map(({ name }) => name).filter((name) => used.has(name) && !usedNow.has(name))
   return [...hosts.filter((host) => text.includes(`"${host}"`)), ...pools]
 }
@@ -377,7 +377,7 @@ async function judgeEdits(t: ExecutionContext): Promise<void> {
         sites.find(({ hosts }) => hosts.map(concrete).includes(one.host))?.servers.add(serverOf(one)!)
       const site = pick(sites.filter(({ hosts }) => hosts.length > 0))
       const host = pick(site.hosts)
-      const draft = SiteDraft.of(document, host, store)
+      const draft = SiteDraft.of(revisionOf(document), host, store)
       const root = find(before, { host: concrete(host), isSecure: true, path: '/' })
       const defaultServer = source.name === 'nginx' ? sites[0] : undefined
       const situation = {

@@ -1,6 +1,6 @@
 /** Lists the sites of a document: each host name in `sites` or in a route, with all routes for it. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Route } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import { isInMaintenance, isServing } from '../../config/schema/maintenance.ts'
 import { isSiteInMaintenance } from '../../config/sites/maintenance-scope.ts'
@@ -15,7 +15,6 @@ import {
 import { listsAny, poolsOf } from '../../config/sites/route-hosts.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import type { Site, SiteListener } from './api-schemas.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
 import { defaultPorts } from '../../config/values/server-url.ts'
 
@@ -25,8 +24,7 @@ export const urlOf = (host: string, { protocol, port }: Pick<SiteListener, 'prot
   `${protocol}://${host}${port === defaultPorts[protocol] ? '' : `:${port}`}/`
 
 /** All sites, ordered by host name. */
-export function* sitesOf(stored: ConfigurationDocument): Steps<Site[]> {
-  const document = expandSites(stored)
+export function* sitesOf(document: ExpandedDocument): Steps<Site[]> {
   const closed = closedPools(document)
   const names = new Set([...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()])
   const sites = yield* mapSteps([...names].sort(), (host) => {
@@ -37,14 +35,13 @@ export function* sitesOf(stored: ConfigurationDocument): Steps<Site[]> {
 }
 
 /** The site of a host name in any letter case. A wildcard site is found by its own name, such as `*.example.com`. */
-export function siteOf(stored: ConfigurationDocument, name: string): Site | undefined {
-  const document = expandSites(stored)
+export function siteOf(document: ExpandedDocument, name: string): Site | undefined {
   const host = name.toLowerCase()
   const routes = routesOf(document, host)
   return routes.size === 0 ? undefined : describe(document, host, routes, closedPools(document))
 }
 
-function routesOf(document: ConfigurationDocument, host: string): RoutesByListener {
+function routesOf(document: ExpandedDocument, host: string): RoutesByListener {
   return new Map(
     listenersOf(document, host).map((listener) => {
       const reached = new Set(reachedRoutes(listener, host))
@@ -65,11 +62,11 @@ function rank([listener, routes]: [HttpListener, Route[]]): number {
   )
 }
 
-const closedPools = ({ pools }: ConfigurationDocument): Set<string> =>
+const closedPools = ({ pools }: ExpandedDocument): Set<string> =>
   new Set(pools.filter(({ maintenance }) => maintenance?.enabled).map(({ name }) => name))
 
 function describe(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   host: string,
   byListener: RoutesByListener,
   closed: ReadonlySet<string>,

@@ -1,10 +1,10 @@
 /** Which VIPs a node may be unable to serve once it has handed its source VIPs over. Pure. */
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedDocument, Listener, Pool } from '../../config/schema/document.ts'
 import { vipNamesOf, wildcardOf } from '../../config/values/listener-address.ts'
 
 /** The pools whose sources are all VIPs, and whose members may refuse the node's own address. */
-export function poolsWithoutFallback({ vips, pools }: ConfigurationDocument): Pool[] {
+export function poolsWithoutFallback({ vips, pools }: ExpandedDocument): Pool[] {
   const addresses = new Set(vips.map(({ address }) => address))
   const hasOnlyVips = ({ sourceAddresses = [] }: Pool): boolean =>
     sourceAddresses.length > 0 && sourceAddresses.every((address) => addresses.has(address))
@@ -12,7 +12,7 @@ export function poolsWithoutFallback({ vips, pools }: ConfigurationDocument): Po
 }
 
 /** @returns the addresses of the VIPs with an HTTP listener that may use such a pool */
-export function vipsWithoutFallback(document: ConfigurationDocument): string[] {
+export function vipsWithoutFallback(document: EffectiveDocument): string[] {
   const addresses = document.vips.map(({ address }) => address)
   const pools = new Set<string | undefined>(poolsWithoutFallback(document).map(({ name }) => name))
   if (pools.size === 0) return []

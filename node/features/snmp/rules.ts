@@ -1,7 +1,7 @@
 /** Checks across the fields of `snmp`. */
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { addressBytes, checkNetwork } from '../../config/values/cidr.ts'
 import { checkUnique } from '../../config/rules/unique-names.ts'
 import { snmpMessages } from './messages/en.ts'
@@ -17,7 +17,7 @@ export const snmpRules: FeatureRules = {
     snmp === undefined ? [] : [{ field: '/snmp', message: snmpMessages.needsCluster().text }],
 }
 
-function checkSnmp({ snmp }: ConfigurationDocument, out: ProblemList): void {
+function checkSnmp({ snmp }: ExpandedDocument, out: ProblemList): void {
   if (snmp === undefined) return
   const { users = [], receivers = [], listen = [] } = snmp
   const userNames = users.map(({ name }) => name)

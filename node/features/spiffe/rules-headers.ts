@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { proxyRequestHeaders } from '../../config/rules/route.ts'
 import { ownTemplates } from '../../config/rules/templates.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { variablesIn } from '../../config/values/variables.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { spiffeMessages } from './messages/en.ts'
@@ -22,7 +22,7 @@ type Owner = Listener | Route | SitePart['owner']
 /** A JSON pointer, and the name of the header that the setting there uses. */
 type HeaderUse = readonly [field: string, name: string | undefined]
 
-export function* checkHeaders(document: ConfigurationDocument, out: ProblemList): Steps {
+export function* checkHeaders(document: ExpandedDocument, out: ProblemList): Steps {
   const refuseShared = (names: readonly string[], [field, name]: HeaderUse): void => {
     if (name !== undefined && names.includes(normalName(name))) out.add(field, spiffeMessages.headerInUse({ name }))
   }
@@ -94,7 +94,7 @@ function* headersIn(template: string, field: string): Generator<HeaderUse> {
 }
 
 /** The identity headers of each authentication provider. */
-function providerHeadersOf({ authProviders }: ConfigurationDocument): Map<string | undefined, readonly string[]> {
+function providerHeadersOf({ authProviders }: ExpandedDocument): Map<string | undefined, readonly string[]> {
   const headers = new Map<string | undefined, readonly string[]>()
   for (const provider of authProviders === undefined ? [] : Object.values(authProviders).flat()) {
     if ('identityHeaders' in provider)

@@ -1,13 +1,13 @@
 /** Rules of static files. */
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { staticFilesMessages } from './messages/en.ts'
 import { dotSegment, staticUses, type StaticSettings } from './values.ts'
 
 export const staticRules: FeatureRules = { check: checkStatic }
 
-function checkStatic(document: ConfigurationDocument, out: ProblemList): void {
+function checkStatic(document: ExpandedDocument, out: ProblemList): void {
   for (const { settings, listener, route, field } of staticUses(document)) {
     if ((settings.directory === undefined) === (settings.archive === undefined))
       out.add(`${field}/archive`, staticFilesMessages.oneRoot())

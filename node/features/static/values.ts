@@ -1,5 +1,5 @@
 /** What the rules, the service and the filter share. */
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 
 export type StaticSettings = NonNullable<Route['static']>
@@ -13,7 +13,7 @@ interface StaticUse {
 }
 
 /** Every route that serves files. */
-export function staticUses({ listeners }: ConfigurationDocument): StaticUse[] {
+export function staticUses({ listeners }: ExpandedDocument): StaticUse[] {
   return listeners.flatMap((listener, i) =>
     entriesWith(listener.routes, 'static').map(([j, route]) => ({
       settings: route.static!,

@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { isSingleHost } from '../../config/values/host-name.ts'
 import { syslogMessages } from './messages/en.ts'
 import { logKinds } from './values.ts'
@@ -16,7 +16,7 @@ const problem = (index: number, key: string, message: Message): Problem => ({
   ...coded('message', message),
 })
 
-function check({ syslog }: ConfigurationDocument, out: ProblemList): void {
+function check({ syslog }: ExpandedDocument, out: ProblemList): void {
   const collectors = syslog?.collectors ?? []
   for (const [index, collector] of collectors.entries()) {
     const { name, host, transport, framing, system, systemLevel } = collector
@@ -32,7 +32,7 @@ function check({ syslog }: ConfigurationDocument, out: ProblemList): void {
   }
 }
 
-function warnings({ syslog, listeners }: ConfigurationDocument): Problem[] {
+function warnings({ syslog, listeners }: ExpandedDocument): Problem[] {
   if (syslog === undefined) return []
   const hasLines = listeners.some(({ accessLog }) => accessLog !== undefined && accessLog.format !== 'off')
   return syslog.collectors.flatMap(({ access = true, audit = true, transport }, index) => [
@@ -41,7 +41,7 @@ function warnings({ syslog, listeners }: ConfigurationDocument): Problem[] {
   ])
 }
 
-function standaloneErrors({ syslog }: ConfigurationDocument): Problem[] {
+function standaloneErrors({ syslog }: ExpandedDocument): Problem[] {
   return (syslog?.collectors ?? []).flatMap(({ access, audit, system }, index) =>
     audit === true || (access === false && system === false)
       ? problem(index, 'audit', syslogMessages.needsCluster())

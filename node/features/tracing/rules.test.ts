@@ -1,11 +1,12 @@
 import test from 'ava'
 import { warningsOf } from '../../config/submission/submission.ts'
 import { validateDocument } from '../../config/validate.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 function warnedFields(endpoint: string, headers = [{ name: 'Authorization', secret: 'Bearer token' }]): string[] {
   const result = validateDocument({ haechi: 1, tracing: { endpoint, headers } })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
-  return warningsOf(result.document).map(({ field }) => field)
+  return warningsOf(revisionOf(result.document)).map(({ field }) => field)
 }
 
 test('headers warn if they would leave the node unencrypted', (t) => {

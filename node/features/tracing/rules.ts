@@ -1,7 +1,7 @@
 /** What the export of traces must fulfil beyond its shape. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { isLoopback } from '../../config/values/address.ts'
 import { coded } from '../../../messages/message.ts'
 import { tracingMessages } from './messages/en.ts'
@@ -12,14 +12,14 @@ const reservedHeaders = /^(content-(type|length|encoding)|accept-encoding|transf
 
 export const tracingRules: FeatureRules = { check: checkTracing, warnings: cleartextHeaders }
 
-function cleartextHeaders({ tracing }: ConfigurationDocument): Problem[] {
+function cleartextHeaders({ tracing }: ExpandedDocument): Problem[] {
   const url = URL.parse(tracing?.endpoint ?? '')
   if (!tracing?.headers?.length || url?.protocol !== 'http:' || isLoopback(url.hostname.replaceAll(/[[\]]/g, '')))
     return []
   return [{ field: '/tracing/headers', ...coded('message', tracingMessages.cleartextHeaders()) }]
 }
 
-function checkTracing({ tracing }: ConfigurationDocument, out: ProblemList): void {
+function checkTracing({ tracing }: ExpandedDocument, out: ProblemList): void {
   if (tracing === undefined) return
   const url = URL.parse(tracing.endpoint)
   if (url === null || url.port === '0') out.add('/tracing/endpoint', rulesMessages.invalidHostOrPort())

@@ -7,6 +7,7 @@ import { withExclusion } from './add-exclusion.ts'
 import { exclusionLists } from './exclusion-lists.ts'
 import { wafRules } from './rules.ts'
 import { appliedFiltersOf } from '../../traffic/proxy/route/applied-filters.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const routes = [
   { name: 'db-admin', hosts: ['db.test'], paths: ['/admin'], waf: {} },
@@ -38,26 +39,26 @@ for (const [route, host, expected] of [
 ]) {
   test(`route ${JSON.stringify(route)} and host ${host} go to ${expected.join(' and ')}, once`, (t) => {
     const wanted = { listener: 'web', route, exclusion: { rule: 1, ...(host && { host }) } }
-    const document = withExclusion(validateDocument(inputOf()).document, wanted)
+    const document = withExclusion(revisionOf(validateDocument(inputOf()).document), wanted)
     const places = exclusionLists(document).flatMap(({ field, exclusions }) =>
       exclusions.map((one) => `${field.replace('/listeners/0/', '')} ${one.host ?? ''}`.trim()),
     )
     t.deepEqual(places, expected)
-    t.deepEqual(withExclusion(document, wanted), document)
+    t.deepEqual(withExclusion(revisionOf(document), wanted), document)
   })
 }
 
 test('an exclusion for a host also goes to the routes that do not inherit those of the listener', (t) => {
   for (const own of [{ waf: {}, clear: ['waf.exclusions'] }, { waf: { ruleSet: 'other' } }]) {
     const exclusion = { rule: 1, host: 'db.test' }
-    const [listener] = withExclusion(withRoute(own).document, { listener: 'web', exclusion }).listeners
+    const [listener] = withExclusion(revisionOf(withRoute(own).document), { listener: 'web', exclusion }).listeners
     t.deepEqual([listener.waf.exclusions, listener.routes[0].waf.exclusions], [[exclusion], [exclusion]])
   }
 })
 
 test('an exclusion that would have no effect is refused', (t) => {
   const add = (route: string | undefined, host?: string, listener?: object) =>
-    withExclusion(validateDocument(inputOf(listener)).document, {
+    withExclusion(revisionOf(validateDocument(inputOf(listener)).document), {
       listener: 'web',
       route,
       exclusion: { rule: 1, host },

@@ -1,11 +1,17 @@
 /** Puts a new exclusion where it holds for the requests that it was made for, and for no others. */
 import { coded, type Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Listener, Problem } from '../../config/schema/document.ts'
+import type {
+  AnyDocument,
+  ConfigurationDocument,
+  ExpandedDocument,
+  Listener,
+  Problem,
+} from '../../config/schema/document.ts'
 import type { SiteEntry, SitePolicy } from '../../config/schema/site.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { without } from '../../config/values/fields.ts'
-import { expansionOf, type Expansion } from '../../config/expansion/expand.ts'
+import { type Expansion } from '../../config/expansion/expand.ts'
 import { originOf } from '../../config/expansion/origins.ts'
 import type { WafExclusionRequest } from './api-schemas.ts'
 import { mayServe } from './exclusion-host.ts'
@@ -13,18 +19,15 @@ import { wafMessages } from './messages/en.ts'
 import type { WafExclusion } from './schema.ts'
 import { added, storedEdit, withSiteExclusions } from './site-entry.ts'
 import { hasWafException, inheritsExclusions, wafPartsAt, wafsOfSite, withSiteWafs } from './site-settings.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 type Route = Listener['routes'][number]
 
 /** @returns an equal document if the exclusion exists */
-export function withExclusion(
-  stored: ConfigurationDocument,
-  wanted: WafExclusionRequest,
-): ConfigurationDocument | Problem {
-  const expansion = expansionOf(stored)
+export function withExclusion({ expansion }: Revision, wanted: WafExclusionRequest): ConfigurationDocument | Problem {
   const entry = entryFor(expansion, wanted)
   return entry === undefined
-    ? storedEdit(stored, inExpanded(expansion.document, wanted))
+    ? storedEdit(expansion, inExpanded(expansion.document, wanted))
     : inEntry(expansion, entry, wanted)
 }
 
@@ -75,7 +78,7 @@ function inEntry(
   return outer.every(isCovered) ? next : withSiteExclusions(next, name, [exclusion])
 }
 
-function inExpanded(document: ConfigurationDocument, wanted: WafExclusionRequest): ConfigurationDocument | Problem {
+function inExpanded(document: ExpandedDocument, wanted: WafExclusionRequest): ExpandedDocument | Problem {
   const { listener: name, site, route, exclusion } = wanted
   if (site !== undefined && (name ?? route) === undefined) return forSite(document, site, exclusion)
   if (site !== undefined || name === undefined) return fieldProblem('/listener', wafMessages.listenerOrSite())
@@ -105,11 +108,7 @@ const inheritsAll = (listener: Listener, site: SitePolicy): boolean =>
 
 const hasWaf = (site: SitePolicy): boolean => wafsOfSite(site).length > 0
 
-function forSite(
-  document: ConfigurationDocument,
-  name: string,
-  exclusion: WafExclusion,
-): ConfigurationDocument | Problem {
+function forSite(document: ExpandedDocument, name: string, exclusion: WafExclusion): ExpandedDocument | Problem {
   const index = siteIndexOf(document.sites)
   const [named, host] = [index.byName.get(name), name.toLowerCase()]
   const sites = named === undefined ? index.covering(host) : [named]
@@ -120,11 +119,7 @@ function forSite(
   return inSites(document, sites, named === undefined ? { host, ...exclusion } : exclusion)
 }
 
-function inSites(
-  document: ConfigurationDocument,
-  sites: readonly SitePolicy[],
-  wanted: WafExclusion,
-): ConfigurationDocument {
+function inSites<Form extends AnyDocument>(document: Form, sites: readonly SitePolicy[], wanted: WafExclusion): Form {
   if (sites.length === 0) return document
   const changed = (site: SitePolicy): SitePolicy =>
     withSiteWafs(site, (waf, inherits) =>
@@ -160,18 +155,14 @@ function forListener(listener: Listener, exclusion: WafExclusion): Listener | Pr
   return { ...(isEnabled(listener.waf) ? inOwnWaf(listener, exclusion) : listener), routes }
 }
 
-function forDefaultPool(
-  document: ConfigurationDocument,
-  listener: Listener,
-  exclusion: WafExclusion,
-): Listener | Problem {
+function forDefaultPool(document: ExpandedDocument, listener: Listener, exclusion: WafExclusion): Listener | Problem {
   if (!isEnabled(listener.waf) && wafPartsAt(document, listener).length === 0) return notEnabled('/listener', listener)
   return { ...listener, defaultPoolWafExclusions: added(listener.defaultPoolWafExclusions, exclusion) }
 }
 
 /** A route without its own `waf` gets no copy of the listener's, which would miss later changes. */
 function forRoute(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   listener: Listener,
   name: string,
   wanted: WafExclusion,

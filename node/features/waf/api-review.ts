@@ -45,8 +45,8 @@ export function addReviewRoute(app: FastifyInstance, { context }: RouteOptions):
       const text = trusted.find((address) => isIP(address) === 0)
       if (text !== undefined)
         return refuse(reply, { field: '/trust', ...coded('message', wafMessages.notAnAddress({ text })) })
-      const { document, revision } = context.state()
-      const site = findSite(document, request.query)
+      const { active, revision } = context.state()
+      const site = findSite(active.expanded, request.query)
       if ('field' in site) return refuse(reply, site)
       const service = context.services.get(WafService)
       const routes = routeKeysOf(site)
@@ -84,8 +84,8 @@ export function addAcceptRoute(app: FastifyInstance, { context }: RouteOptions):
     },
     async (request, reply, expected) => {
       const { exclusions, block = false } = request.body
-      const active = context.state().document
-      const site = findSite(active, request.body)
+      const { active } = context.state()
+      const site = findSite(active.expanded, request.body)
       if ('field' in site) return refuse(reply, site)
       const document = tuned(active, site, { exclusions, block })
       if ('field' in document) return refuse(reply, document)
@@ -97,14 +97,14 @@ export function addAcceptRoute(app: FastifyInstance, { context }: RouteOptions):
       if (block && dryRun !== true) {
         // A change that will be refused must not replace engines.
         const change = checkChange(context, { ...draft, ...callerOf(request), dryRun: true })
-        if (!('document' in change)) return refuseChange(reply, context, expected, change)
+        if (!('next' in change)) return refuseChange(reply, context, expected, change)
         const ruleSets = [...new Set(site.parts.flatMap(({ all }) => all.map(({ ruleSet = '' }) => ruleSet)))]
         const nodes = await service.preload({ ruleSets, exclusions })
         if (nodes.length > 0)
           return problem(reply, 'not-ready', wafMessages.notPreloaded({ nodes }), { retryAfterMs: 1000 })
       }
       const plan = await planChange(context, { ...draft, ...callerOf(request) })
-      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
+      if (!('next' in plan)) return refuseChange(reply, context, expected, plan)
       const expectsScans = block && guard !== undefined && acceptRefusals !== 'none'
       const evidence = expectsScans ? (await service.evidence(routeKeysOf(site))).items : []
       return applyPlan(reply, context, { ...plan, intendedRefusals: evidence.flatMap(({ scans }) => scans) }, comment)

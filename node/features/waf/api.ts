@@ -13,7 +13,6 @@ import { checkSteps } from '../../config/validate.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { applyDocument, invalid, changeRoutesOf } from '../../api/routes/config/config.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { WafService } from './service/service.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 
@@ -51,7 +50,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (isViewer && request.query.client !== undefined)
         return problem(reply, 'forbidden', wafMessages.clientFilterForbidden())
       const { items, missing } = await context.services.get(WafService).events({ ...request.query })
-      const document = expandSites(context.state().document)
+      const document = context.state().active.expanded
       const events = items.map((event) => withOffers(withSite(event, document)))
       return { events: isViewer ? events.map((event) => ({ ...event, client: '***' })) : events, missing }
     },
@@ -67,10 +66,10 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       body: WafExclusionRequest,
     },
     async (request, reply, expected) => {
-      const document = withExclusion(context.state().document, request.body)
+      const document = withExclusion(context.state().active, request.body)
       if ('field' in document)
         return problem(reply, 'invalid-request', document.messageCoded!, { problems: [document] })
-      const checked = await inSlices(checkSteps(document, context.state().document))
+      const checked = await inSlices(checkSteps(document, context.state().active))
       if (!checked.ok) return invalid(reply, checked.problems)
       return applyDocument(request, reply, options, expected, checked.document)
     },

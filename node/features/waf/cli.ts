@@ -11,7 +11,7 @@ import { accepts, canAsk, checkedChange, withEffectOptions } from '../../cli/cor
 import { sitesSharingWaf } from './exclusion-reach.ts'
 import type { WafExclusion } from './schema.ts'
 import { wafExclusionKinds } from './values.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
+import { Revision } from '../../config/revision/revision.ts'
 
 type RuleSet = WafStatusView['ruleSets'][number]
 
@@ -97,7 +97,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
       const api = await context.connect(command)
       const { revision, document } = await api.call<ConfigView>('GET', '/config')
       if (listener !== undefined && (route ?? host) === undefined)
-        await confirmEverySite(listener, sitesSharingWaf(expandSites(document), listener), command, terminal)
+        await confirmEverySite(listener, sitesSharingWaf(new Revision(document).expanded, listener), command, terminal)
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
       const result = await checkedChange({ api, command, terminal }, 'POST', `/waf/exclusions?comment=${comment}`, {
         body: {

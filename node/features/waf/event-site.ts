@@ -1,5 +1,5 @@
 /** Finds the entry of `sites` to which the exclusions of an event belong. Pure. */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
@@ -8,7 +8,7 @@ import type { WafEvent } from './service/views.ts'
 import { resolveFilter } from '../../config/filters/resolve.ts'
 
 /** Adds `site` if that site's exclusions hold for such a request now. */
-export function withSite(event: WafEvent, { listeners, sites }: ConfigurationDocument): WafEvent {
+export function withSite(event: WafEvent, { listeners, sites }: ExpandedDocument): WafEvent {
   const listener = sites && listeners.find(({ name }) => name === event.listener)
   if (listener === undefined) return event
   const { name, normalizePath = 'match' } = listener

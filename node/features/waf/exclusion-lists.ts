@@ -1,6 +1,6 @@
 /** The lists of exclusions in a document. */
 import { concerns } from '../../config/inheritance/inherit.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { usesOf, type FilterPlace, type SettingsOf } from '../../config/schema/filter-settings.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import type { WafExclusion } from './schema.ts'
@@ -17,7 +17,7 @@ export type ExclusionList = FilterPlace & {
 }
 
 /** Those of every `waf` that is on, then all `defaultPoolWafExclusions` and `wafExclusions`. */
-export function exclusionLists(document: ConfigurationDocument): ExclusionList[] {
+export function exclusionLists(document: ExpandedDocument): ExclusionList[] {
   const uses = usesOf(document, 'waf')
   const ruleSetsOf = (found: typeof uses): string[] => [...new Set(found.map(({ settings }) => settings.ruleSet ?? ''))]
   const byOwner = Map.groupBy(uses, ({ path, site, route, listener }) => path ?? site ?? route ?? listener)

@@ -1,10 +1,10 @@
 /** Which sites an exclusion weakens if it names neither a route nor a host. Pure. */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Sections } from '../../config/schema/document.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { inheritsExclusions } from './site-settings.ts'
 
 /** The first host of each site whose routes use the WAF of this listener. */
-export function sitesSharingWaf({ listeners }: Pick<ConfigurationDocument, 'listeners'>, name: string): string[] {
+export function sitesSharingWaf({ listeners }: Sections<ExpandedDocument, 'listeners'>, name: string): string[] {
   const listener = listeners.find((one) => one.name === name)
   const inspected = (listener?.routes ?? []).filter(
     (route) =>

@@ -1,6 +1,6 @@
 /** Uploaded rule sets: a text file or an archive. */
 import { MessageError } from '../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import type { FileKind } from '../../services/file-kind.ts'
 import { filesInTar } from '../../services/archives/tar.ts'
@@ -11,7 +11,7 @@ import { withoutByteOrderMark } from './service/rules/source.ts'
 const ruleFileName = /(^|\/)(crs-setup\.conf(\.example)?|(rules|plugins)\/[^/]+\.conf)$/
 
 /** The policy of a Kubernetes controller needs its rule set before any listener has it. */
-const policyUses = ({ discovery }: ConfigurationDocument): Pick<FilterUse<'waf'>, 'settings' | 'field'>[] =>
+const policyUses = ({ discovery }: ExpandedDocument): Pick<FilterUse<'waf'>, 'settings' | 'field'>[] =>
   (discovery?.kubernetes ?? []).flatMap(({ controller }, index) => {
     const settings = controller?.policy?.waf
     return settings === undefined ? [] : { settings, field: `/discovery/kubernetes/${index}/controller/policy/waf` }

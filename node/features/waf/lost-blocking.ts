@@ -4,13 +4,12 @@ import { gunzip } from 'node:zlib'
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { filesInTar } from '../../services/archives/tar.ts'
 import { blockingRule, generalTags } from './inspection.ts'
 import { wafMessages } from './messages/en.ts'
 import { logicalLines } from './service/rules/syntax.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 interface Blocking {
   /** The Core Rule Set blocks by its anomaly score. */
@@ -20,14 +19,14 @@ interface Blocking {
 }
 
 export async function lostBlocking(
-  document: ConfigurationDocument,
+  { expanded, effective }: Revision,
   name: string,
   before: Buffer,
   after: Buffer,
 ): Promise<Hazard[]> {
   const blocks = ({ settings }: { settings: { ruleSet?: string; mode?: string } }): boolean =>
     settings.ruleSet === name && settings.mode === 'block'
-  const use = usesOf(effectiveDocument(document), 'waf').some(blocks) && usesOf(document, 'waf').find(blocks)
+  const use = usesOf(effective, 'waf').some(blocks) && usesOf(expanded, 'waf').find(blocks)
   if (!use) return []
   const [was, now] = [await blockingOf(before), await blockingOf(after)]
   const messages = [

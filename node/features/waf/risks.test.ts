@@ -1,8 +1,8 @@
 import test from 'ava'
 import { atOnce } from '../../base/slices/steps.ts'
 import { riskyFilters } from '../../changes/effects/risky-filters.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { validateInput } from '../../config/typed.ts'
+import { effectiveOf } from '../../config/testing/revisions.ts'
 
 const upload = { path: '/upload', maxRequestBodyBytes: 50 * 2 ** 20 }
 const blocking = { waf: { mode: 'block' } }
@@ -13,7 +13,7 @@ function documentOf(site: object, listener: object = {}) {
     sites: [{ name: 'shop', hosts: ['shop.test'], servers: ['192.0.2.1:80'], ...site }],
   })
   if (!read.ok) throw new Error(JSON.stringify(read.problems))
-  return effectiveDocument(read.document)
+  return effectiveOf(read.document)
 }
 
 const risksOf = (next: ReturnType<typeof documentOf>, before = documentOf({})) => atOnce(riskyFilters(before, next))

@@ -1,7 +1,7 @@
 /** Body limits that a blocking WAF keeps requests from reaching, for the effects of a change. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { SitePath, SitePolicy } from '../../config/schema/site.ts'
 import { layersOf } from '../../config/sites/policy.ts'
 import { listenersOf, reachedRoutes } from '../../config/sites/reach.ts'
@@ -12,7 +12,7 @@ import { wafMessages } from './messages/en.ts'
 import { resolveFilter } from '../../config/filters/resolve.ts'
 
 /** The largest form or JSON body that passes the WAF at a path of a host. Infinity: it refuses none for its size. */
-function inspectedBytesAt(document: ConfigurationDocument, host: string, path: string): number {
+function inspectedBytesAt(document: ExpandedDocument, host: string, path: string): number {
   const covers = (prefix: string): boolean => isBelow(path, prefixOf(prefix))
   const limits = listenersOf(document, host).flatMap((listener) => {
     const route = reachedRoutes(listener, host).find((one) => takesAll(one, path))
@@ -34,7 +34,7 @@ function inspectedBytesAt(document: ConfigurationDocument, host: string, path: s
   return Math.min(...limits)
 }
 
-export function* unreachableBodyLimits(document: ConfigurationDocument): Steps<Hazard[]> {
+export function* unreachableBodyLimits(document: ExpandedDocument): Steps<Hazard[]> {
   const hazards: Hazard[] = []
   for (const [index, site] of (document.sites ?? []).entries()) {
     const parts: (SitePolicy | SitePath)[] = [site, ...(site.paths ?? [])]

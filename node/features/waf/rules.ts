@@ -1,7 +1,7 @@
 /** Rules for the settings of the web application firewall. */
 import { wafMessages } from './messages/en.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import type { FeatureRules, MemoryNeed } from '../../config/rules/feature.ts'
 import { coded } from '../../../messages/message.ts'
@@ -21,13 +21,13 @@ const structuralHeader = /^header:(?:content-(?:type|length|encoding)|transfer-e
 
 export const wafRules: FeatureRules = { check: checkWaf, submissionErrors, warnings, memory }
 
-function memory(document: ConfigurationDocument): MemoryNeed[] {
+function memory(document: ExpandedDocument): MemoryNeed[] {
   const ruleSets = new Set(usesOf(document, 'waf').map(({ settings }) => settings.ruleSet))
   const { processes } = document.wafEngine ?? wafEngineDefaults
   return [{ field: '/wafEngine/processes', bytes: ruleSets.size * processes * engineBytes }]
 }
 
-function checkWaf(document: ConfigurationDocument, out: ProblemList): void {
+function checkWaf(document: ExpandedDocument, out: ProblemList): void {
   const ruleSets = new Set<string | undefined>()
   for (const { settings, field } of usesOf(document, 'waf')) {
     if (!ruleSets.has(settings.ruleSet) && ruleSets.add(settings.ruleSet).size > maxRuleSets)
@@ -54,7 +54,7 @@ function checkExclusion(exclusion: WafExclusion, field: string, out: ProblemList
 }
 
 /** The exclusions whose path has `*`, which is not a wildcard. `key` identifies one across revisions. */
-export function wildcardExclusions(document: ConfigurationDocument): { key: string; field: string; path: string }[] {
+export function wildcardExclusions(document: ExpandedDocument): { key: string; field: string; path: string }[] {
   return exclusionLists(document).flatMap(({ listener, site, exclusions, field }) =>
     exclusions.flatMap(({ path }, index) =>
       path?.includes('*') === true
@@ -64,7 +64,7 @@ export function wildcardExclusions(document: ConfigurationDocument): { key: stri
   )
 }
 
-function submissionErrors(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+function submissionErrors(document: ExpandedDocument, current?: ExpandedDocument): Problem[] {
   const known = new Set(current === undefined ? [] : wildcardExclusions(current).map(({ key }) => key))
   const wildcards = wildcardExclusions(document)
     .filter(({ key }) => !known.has(key))
@@ -73,7 +73,7 @@ function submissionErrors(document: ConfigurationDocument, current?: Configurati
 }
 
 /** Only an engine knows the profiles of an uploaded rule set, and it reports a missing one in the status. */
-function unknownProfiles(document: ConfigurationDocument): Problem[] {
+function unknownProfiles(document: ExpandedDocument): Problem[] {
   const available = standardProfiles.join(', ')
   return exclusionLists(document)
     .filter(({ settings }) => settings !== undefined && settings.ruleSet === undefined)
@@ -86,7 +86,7 @@ function unknownProfiles(document: ConfigurationDocument): Problem[] {
     )
 }
 
-function warnings(document: ConfigurationDocument): Problem[] {
+function warnings(document: ExpandedDocument): Problem[] {
   return exclusionLists(document).flatMap(({ exclusions, field, route, site, settings }) => {
     if (settings === undefined && exclusions.length > 0)
       return [{ field, ...coded('message', wafMessages.exclusionsUnused()) }]

@@ -1,11 +1,11 @@
 /** Exclusions and reviews for a site whose routes come from its entry. */
 import test from 'ava'
-import { expandSites } from '../../config/expansion/expand.ts'
 import { validateInput } from '../../config/typed.ts'
 import { withExclusion } from './add-exclusion.ts'
 import { exclusionLists } from './exclusion-lists.ts'
 import { findSite } from './review/site.ts'
 import { tuned } from './review/tuning.ts'
+import { expandedOf, revisionOf } from '../../config/testing/revisions.ts'
 
 const servers = ['192.0.2.1:80']
 const shop = { name: 'shop', hosts: ['shop.test', 'www.shop.test'], servers, paths: [{ path: '/api', servers }] }
@@ -24,16 +24,18 @@ const ofEvent = { ...exclusion, host: 'www.shop.test' }
 for (const place of [{ site: 'shop' }, { listener: 'http', route: 'shop-api' }, { listener: 'http' }]) {
   test(`an exclusion for ${JSON.stringify(place)} and one name goes into the site’s WAF, for all names`, (t) => {
     const document = valid({ sites: [{ ...shop, waf: {} }, blog] })
-    const next = valid(withExclusion(document, { ...place, exclusion: ofEvent }))
+    const next = valid(withExclusion(revisionOf(document), { ...place, exclusion: ofEvent }))
     t.deepEqual(next, valid({ sites: [{ ...shop, waf: { exclusions: [exclusion] } }, blog] }))
-    t.deepEqual(withExclusion(next, { ...place, exclusion: ofEvent }), next)
+    t.deepEqual(withExclusion(revisionOf(next), { ...place, exclusion: ofEvent }), next)
   })
 
   test(`with the listener’s WAF, an exclusion for ${JSON.stringify(place)} goes into the site alone`, (t) => {
     const listeners = front({ waf: {} })
-    const next = valid(withExclusion(valid({ listeners, sites: [shop, blog] }), { ...place, exclusion: ofEvent }))
+    const next = valid(
+      withExclusion(revisionOf(valid({ listeners, sites: [shop, blog] })), { ...place, exclusion: ofEvent }),
+    )
     t.deepEqual(next, valid({ listeners, sites: [{ ...shop, wafExclusions: [exclusion] }, blog] }))
-    const lists = exclusionLists(expandSites(next)).filter(({ exclusions }) => exclusions.length > 0)
+    const lists = exclusionLists(expandedOf(next)).filter(({ exclusions }) => exclusions.length > 0)
     t.deepEqual(
       lists.map(({ route }) => route.name),
       ['shop-api', 'shop'],
@@ -44,8 +46,12 @@ for (const place of [{ site: 'shop' }, { listener: 'http', route: 'shop-api' }, 
 test('an exclusion keeps a host below a wildcard, and one that is given instead of the site', (t) => {
   const document = valid({ sites: [shop, blog].map((site) => ({ ...site, waf: {} })) })
   const tenant = { ...exclusion, host: 'a.blog.test' }
-  t.deepEqual(withExclusion(document, { site: 'blog', exclusion: tenant }).sites[1].waf.exclusions, [tenant])
-  t.deepEqual(withExclusion(document, { site: 'www.shop.test', exclusion }).sites[0].waf.exclusions, [ofEvent])
+  t.deepEqual(withExclusion(revisionOf(document), { site: 'blog', exclusion: tenant }).sites[1].waf.exclusions, [
+    tenant,
+  ])
+  t.deepEqual(withExclusion(revisionOf(document), { site: 'www.shop.test', exclusion }).sites[0].waf.exclusions, [
+    ofEvent,
+  ])
 })
 
 test('an exclusion for a whole route does not spread to the other routes of its site', (t) => {
@@ -57,7 +63,8 @@ test('an exclusion for a whole route does not spread to the other routes of its 
       { ...blog, hosts: ['b.test'] },
     ],
   })
-  const add = (route: string) => withExclusion(document, { listener: 'http', route, exclusion: { rule: 1 } })
+  const add = (route: string) =>
+    withExclusion(revisionOf(document), { listener: 'http', route, exclusion: { rule: 1 } })
   t.regex(add('shop-api').message, /made from site shop/)
   t.deepEqual(add('shop-posts').sites[0].routes[0].wafExclusions, [{ rule: 1 }])
   t.deepEqual(add('blog').sites[1].wafExclusions, [{ rule: 1 }])
@@ -66,14 +73,19 @@ test('an exclusion for a whole route does not spread to the other routes of its 
 test('an exclusion for a site without any WAF is refused', (t) => {
   const document = valid({ sites: [shop] })
   for (const place of [{ site: 'shop' }, { listener: 'http', route: 'shop' }, { listener: 'http' }])
-    t.regex(withExclusion(document, { ...place, exclusion: ofEvent }).message, /not enabled|no WAF|is off/i)
+    t.regex(withExclusion(revisionOf(document), { ...place, exclusion: ofEvent }).message, /not enabled|no WAF|is off/i)
 })
 
 test('a review under the listener’s WAF changes only the entry of its site', (t) => {
   const listeners = front({ waf: { mode: 'detect' } })
   const document = valid({ listeners, sites: [shop, blog] })
   const accept = (block: boolean) =>
-    valid(tuned(document, findSite(document, { host: 'shop.test' }), { exclusions: [exclusion], block }))
+    valid(
+      tuned(revisionOf(document), findSite(expandedOf(document), { host: 'shop.test' }), {
+        exclusions: [exclusion],
+        block,
+      }),
+    )
   t.deepEqual(accept(false), valid({ listeners, sites: [{ ...shop, wafExclusions: [exclusion] }, blog] }))
   t.deepEqual(
     accept(true),
@@ -85,7 +97,10 @@ test('a listener does not begin to block for a site that only detects', (t) => {
   const pools = [{ name: 'web' }]
   const accept = (site: object) => {
     const document = valid({ pools, listeners: front({ pool: 'web', waf: { mode: 'detect' } }), sites: [site] })
-    return tuned(document, findSite(document, { listener: 'http' }), { exclusions: [], block: true })
+    return tuned(revisionOf(document), findSite(expandedOf(document), { listener: 'http' }), {
+      exclusions: [],
+      block: true,
+    })
   }
   t.regex(accept(shop).message, /site shop.*block/)
   t.like(accept({ ...shop, waf: { mode: 'block' } }).listeners, [{ waf: { mode: 'block' }, routes: [] }])

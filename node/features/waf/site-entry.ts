@@ -1,7 +1,8 @@
 /** Stores exclusions in the entries of sites, whose routes exist only in the expanded document. Pure. */
 import { isDeepStrictEqual } from 'node:util'
+import type { Expansion } from '../../config/expansion/expand.ts'
 import { withExpandedEdits } from '../../config/expansion/write-back.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Problem } from '../../config/schema/document.ts'
 import type { WafExclusion } from './schema.ts'
 
 export const added = (list: readonly WafExclusion[] = [], exclusion: WafExclusion): WafExclusion[] =>
@@ -20,11 +21,8 @@ export function withSiteExclusions(
 }
 
 /** The stored form of an edit of the expanded document. */
-export function storedEdit(
-  stored: ConfigurationDocument,
-  edited: ConfigurationDocument | Problem,
-): ConfigurationDocument | Problem {
+export function storedEdit(expansion: Expansion, edited: ExpandedDocument | Problem): ConfigurationDocument | Problem {
   if ('field' in edited) return edited
-  const result = withExpandedEdits(stored, edited)
+  const result = withExpandedEdits(expansion, edited)
   return result.ok ? result.document : result.problems[0]!
 }

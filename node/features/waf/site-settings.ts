@@ -1,6 +1,6 @@
 /** The WAF settings in `sites`. Pure. */
 import { inherit } from '../../config/inheritance/inherit.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import type { SettingsOf } from '../../config/schema/filter-settings.ts'
 import type { SitePath, SitePolicy } from '../../config/schema/site.ts'
 import { partsOf } from '../../config/sites/policy.ts'
@@ -21,11 +21,7 @@ export const hasWafException = ({ paths = [] }: SitePolicy): boolean =>
   paths.some(({ except }) => except?.includes('waf'))
 
 /** The sites and paths that turn the WAF on for requests that may take a route, or without one the default pool. */
-export function wafPartsAt(
-  { sites }: ConfigurationDocument,
-  { name }: Listener,
-  route?: Route,
-): (SitePolicy | SitePath)[] {
+export function wafPartsAt({ sites }: ExpandedDocument, { name }: Listener, route?: Route): (SitePolicy | SitePath)[] {
   if (sites === undefined) return []
   const hosts = route === undefined || route.match?.hostRegex !== undefined ? [] : namesOf(route)
   const isOpen = hosts.length === 0 || hosts.some((host) => host.startsWith('*'))

@@ -11,6 +11,7 @@ import { refererMask } from './service/engine/referer.ts'
 import { withoutSignInValues } from './service/engine/sign-in.ts'
 import { compileRules } from './service/rules/compile.ts'
 import { missingProfile, profileAction } from './service/rules/rule-set-profiles.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const fields = ['arg:a', 'arg:b[*]', 'arg:json.list.*.a', 'cookie:a', 'header:X-Note'].map(fieldMatcher)
 
@@ -139,7 +140,7 @@ test('an exclusion that could not work is refused with its field', (t) => {
     const routes = [{ name: 'all', respond: { status: 204 } }]
     const listeners = [{ name: 'web', address: '127.0.0.1', port: 80, routes, waf: { exclusions: [exclusion] } }]
     const checked = validateDocument({ haechi: 1, listeners })
-    t.like(checked.ok ? submissionErrors(checked.document) : checked.problems, [
+    t.like(checked.ok ? submissionErrors(revisionOf(checked.document)) : checked.problems, [
       { field: `/listeners/0/waf/exclusions/${field}` },
     ])
   }

@@ -2,7 +2,7 @@
 import { coded, type Message } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Pool, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Pool, Problem } from '../../config/schema/document.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import { checkUnique } from '../../config/rules/unique-names.ts'
 import { isEnabled } from '../../config/values/guards.ts'
@@ -15,7 +15,7 @@ import { settingNamesOf } from '../../config/schema/site.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { addressesOf, ownAddressesOf } from '../../config/values/listener-address.ts'
 
-const knownWarnings = new WeakMap<ConfigurationDocument, Problem[]>()
+const knownWarnings = new WeakMap<ExpandedDocument, Problem[]>()
 
 export const xdsRules: FeatureRules = {
   check: checkServer,
@@ -34,7 +34,7 @@ export const xdsRules: FeatureRules = {
     xds === undefined ? [] : [{ field: '/xds', message: xdsMessages.needsCluster().text }],
 }
 
-function checkServer({ xds, listeners, vips }: ConfigurationDocument, out: ProblemList): void {
+function checkServer({ xds, listeners, vips }: ExpandedDocument, out: ProblemList): void {
   if (xds === undefined) return
   const { listen = [] } = xds
   if ((xds.port ?? xds.plaintextPort) === undefined) out.add('/xds/port', xdsMessages.portRequired())
@@ -55,7 +55,7 @@ function checkServer({ xds, listeners, vips }: ConfigurationDocument, out: Probl
   }
 }
 
-function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
+function* checkPools(document: ExpandedDocument, out: ProblemList): Steps {
   if (entriesWith(document.pools, 'xds').length === 0) return
   for (const [field, message] of (yield* targetsOf(document)).errors) out.add(field, message)
   for (const [at, pool] of document.pools.entries()) {
@@ -73,14 +73,14 @@ function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
 }
 
 /** Clients that follow a listener's routes for a host cannot apply the policy of that host. */
-function checkSitesOf({ name: pool, xds }: Pool, { sites }: ConfigurationDocument, out: ProblemList): void {
+function checkSitesOf({ name: pool, xds }: Pool, { sites }: ExpandedDocument, out: ProblemList): void {
   if (sites === undefined || xds?.listener === undefined) return
   for (const site of siteIndexOf(sites).covering(xds.host ?? pool, xds.listener))
     for (const { owner, field } of partsOfSite(site, sites.indexOf(site)))
       for (const key of settingNamesOf(owner)) out.add(`${field}/${key}`, xdsMessages.unsupported({ pool }))
 }
 
-function* findWarnings(document: ConfigurationDocument): Steps<Problem[]> {
+function* findWarnings(document: ExpandedDocument): Steps<Problem[]> {
   const { xds, pools } = document
   const warnings: Problem[] = []
   const warn = (field: string, message: Message): number => warnings.push({ field, ...coded('message', message) })
@@ -102,7 +102,7 @@ function* findWarnings(document: ConfigurationDocument): Steps<Problem[]> {
 }
 
 /** By pool: a listener that sends traffic to it on a route that no xDS client follows. */
-function* bypassedListeners(document: ConfigurationDocument): Steps<Map<string | undefined, string>> {
+function* bypassedListeners(document: ExpandedDocument): Steps<Map<string | undefined, string>> {
   const { followed } = yield* targetsOf(document)
   const bypassed = new Map<string | undefined, string>()
   for (const listener of document.listeners.filter(isEnabled)) {

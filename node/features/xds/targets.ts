@@ -1,6 +1,6 @@
 /** Translates a listener's routes into those of each target `xds:///POOL`, and finds what cannot be translated. */
 import type { Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { same } from '../../config/values/same.ts'
 import type { Steps } from '../../base/slices/steps.ts'
@@ -41,7 +41,7 @@ export const isMarked = ({ xds }: Pool): boolean => xds !== undefined && xds.ena
 /** The last result, by its first listener. Most revisions change neither listeners nor marks. */
 let known = new WeakMap<Listener, { listeners: readonly Listener[]; marks: unknown; targets: Targets }>()
 
-export function* targetsOf(document: ConfigurationDocument): Steps<Targets> {
+export function* targetsOf(document: ExpandedDocument): Steps<Targets> {
   const { pools, listeners } = document
   const [key] = listeners
   if (key === undefined || !pools.some(isMarked)) return yield* buildTargets(document)
@@ -55,7 +55,7 @@ export function* targetsOf(document: ConfigurationDocument): Steps<Targets> {
   return targets
 }
 
-function* buildTargets({ pools, listeners }: ConfigurationDocument): Steps<Targets> {
+function* buildTargets({ pools, listeners }: ExpandedDocument): Steps<Targets> {
   const marked = pools.filter(isMarked)
   const targets: Targets = {
     routes: new Map(marked.map(({ name }) => [name, []])),

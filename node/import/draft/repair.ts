@@ -10,6 +10,7 @@ import { validateDocument, type ValidationResult } from '../../config/validate.t
 import { isGuard } from '../../config/values/guards.ts'
 import { given, type Draft, type Part, type Source } from './draft.ts'
 import { fitPortRanges } from './layer4.ts'
+import { Revision } from '../../config/revision/revision.ts'
 
 /** Fields of routes, listeners and pools that cannot refuse a request. */
 const tuning = new Set(
@@ -52,7 +53,7 @@ export function validateRepairing(draft: Draft): ValidationResult {
   for (let round = 0; ; round++) {
     const document = draft.document()
     const result = validateDocument(document)
-    const idle = result.ok ? idleRouteFields(result.document) : []
+    const idle = result.ok ? idleRouteFields(new Revision(result.document).expanded) : []
     if ((result.ok && idle.length === 0) || round === maxRounds) return result
     for (const problem of idle) removeIdleField(faultOf(problem, document), draft)
     if (result.ok) continue

@@ -6,6 +6,7 @@ import type { Draft } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
 import { convert } from '../import.ts'
 import { importHaproxy } from './haproxy.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 interface Imported extends ConfigurationDocument {
   readonly draft: Draft
@@ -23,7 +24,7 @@ function imported(text: string, disk: Record<string, string> = {}): Imported {
   const { document } = result
   const to: Imported['to'] = (target, more) => {
     const listener = document.listeners[0]!
-    const view = explainRoute(document, listener, {
+    const view = explainRoute(revisionOf(document), listener, {
       method: 'GET',
       target,
       host: 'a.test',

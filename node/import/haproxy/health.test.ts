@@ -4,6 +4,7 @@ import { validateDocument } from '../../config/validate.ts'
 import { explainRoute } from '../../traffic/proxy/control/explain.ts'
 import { testPoolHealth } from '../../traffic/proxy/route/pool-health.ts'
 import { importHaproxy } from './haproxy.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 function imported(lines: string, first = '', second = first) {
   const draft = importHaproxy(`defaults\n mode http\nlisten l\n bind :8080\n${lines}
@@ -18,7 +19,7 @@ function imported(lines: string, first = '', second = first) {
       .map((count) => {
         const up = ['r-1', 'r-2'].slice(0, count).map((name) => ({ name, health: 'up' }))
         const request = { method: 'GET', target, host: 'a', headers: [], source: '192.0.2.9' }
-        const view = explainRoute(document, document.listeners[0]!, {
+        const view = explainRoute(revisionOf(document), document.listeners[0]!, {
           ...request,
           poolHealth: (rules) => testPoolHealth(rules, () => up),
         })

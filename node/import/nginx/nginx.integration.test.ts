@@ -10,6 +10,7 @@ import type { Files } from '../draft/files.ts'
 import { formatOf } from '../conversion.ts'
 import { convert, tryConvert } from '../import.ts'
 import { nginxBytes, nginxMs } from './lines.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 interface Imported extends ConfigurationDocument {
   readonly notes: readonly ImportNote[]
@@ -27,7 +28,13 @@ function imported(text: string, others: Readonly<Record<string, string>> = {}): 
   const document = result.document as ConfigurationDocument
   const at: Imported['at'] = (target, source = '192.0.2.1', host = 'a.test') => {
     const listener = document.listeners[0]!
-    const { route: name } = explainRoute(document, listener, { method: 'GET', target, host, headers: [], source })
+    const { route: name } = explainRoute(revisionOf(document), listener, {
+      method: 'GET',
+      target,
+      host,
+      headers: [],
+      source,
+    })
     const route = listener.routes.find((one) => one.name === name)!
     if (route.static !== undefined) return `files ${route.static.fallback ?? ''}`.trim()
     return route.pool ?? String(route.respond?.status ?? route.redirect?.status)

@@ -3,6 +3,7 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { explainRoute } from '../../traffic/proxy/control/explain.ts'
 import { convert } from '../import.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const pass = 'proxy_pass http://10.0.0.1'
 const root = `location / { ${pass}; }`
@@ -14,7 +15,7 @@ function imported(text: string) {
   const listener = document.listeners[0]!
   /** The member's target, or the local reply. */
   const at = (target: string, host = 'a.test', source = '192.0.2.1'): string => {
-    const found = explainRoute(document, listener, { method: 'GET', target, host, headers: [], source })
+    const found = explainRoute(revisionOf(document), listener, { method: 'GET', target, host, headers: [], source })
     return found.status === 0 ? found.target : `${found.status} ${found.location}`.trim()
   }
   return { listener, at }

@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { parseYaml } from '../../config/yaml/yaml.ts'
 import { explainRoute } from '../../traffic/proxy/control/explain.ts'
 import { convert } from '../import.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const upstream = 'upstream a { server 10.0.0.1; server 10.0.0.2; server 10.0.0.3; server 10.0.0.4; }'
 const pass = 'proxy_pass http://a;'
@@ -91,7 +92,7 @@ test('the default server keeps its names, and the same route serves other hosts'
   )
   for (const host of ['a.test', 'other.test', '[::1]:80']) {
     const request = { method: 'GET', target: '/', host, headers: [], source: '192.0.2.1' }
-    t.is(explainRoute(document, listener, request).route, routes[0]!.name, host)
+    t.is(explainRoute(revisionOf(document), listener, request).route, routes[0]!.name, host)
   }
 })
 

@@ -1,5 +1,5 @@
 /** What breaks where the settings of a filter are. Pure. */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { type FilterPlace, usesOf } from '../../config/schema/filter-settings.ts'
 import type { Scope } from './dependency.ts'
 
@@ -15,10 +15,10 @@ function scopeOfPlaces(places: readonly FilterPlace[]): Scope {
   return { sites: [...sites], listeners: [...listeners] }
 }
 
-const known = new WeakMap<ConfigurationDocument, ReadonlyMap<string | undefined, readonly FilterPlace[]>>()
+const known = new WeakMap<ExpandedDocument, ReadonlyMap<string | undefined, readonly FilterPlace[]>>()
 
 /** What needs an authentication provider. */
-export function scopeOfProvider(document: ConfigurationDocument, provider: string): Scope {
+export function scopeOfProvider(document: ExpandedDocument, provider: string): Scope {
   if (!known.has(document))
     known.set(
       document,

@@ -1,7 +1,7 @@
 /** A finding, and the evidence from which the checks derive findings. Pure. */
 import type { Reason } from '../../../messages/reason.ts'
 import type { FaultKind } from '../../base/ipc/measurements.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { FindingCode, Severity } from '../conditions.ts'
 import type { Scope } from '../dependencies/dependency.ts'
 import type { Entry } from '../dependencies/entry.ts'
@@ -46,7 +46,7 @@ export interface UncoveredHost {
 export interface Evidence {
   readonly overview: ClusterOverview
   /** The configuration without disabled objects, and with discovered members. */
-  readonly document: ConfigurationDocument
+  readonly document: EffectiveDocument
   /** The cluster was restored, and does not run its configuration yet. */
   readonly isPassive?: boolean
   readonly measured?: Measured | undefined

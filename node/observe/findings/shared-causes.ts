@@ -4,13 +4,13 @@
  */
 import { about } from '../../../messages/en/common.ts'
 import type { DiscoverySource } from '../../config/schema/discovery.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { isException } from '../../config/values/proxy-exceptions.ts'
 import { type Entry, nameOf } from '../dependencies/entry.ts'
 import { type Evidence, type Finding, keyOf } from './finding.ts'
 
 /** The URLs of a service whose requests use the outbound proxy. */
-function urlsOf({ kind, name, url }: Entry, document: ConfigurationDocument): readonly (string | undefined)[] {
+function urlsOf({ kind, name, url }: Entry, document: EffectiveDocument): readonly (string | undefined)[] {
   const { authProviders, acme, alarms, listSources } = document
   const isNamed = (one: { readonly name: string }): boolean => one.name === name
   if (kind === 'oidc') return [authProviders?.oidc.find(isNamed)?.issuer]
@@ -27,7 +27,7 @@ function urlsOf({ kind, name, url }: Entry, document: ConfigurationDocument): re
 }
 
 /** The keys of the findings that a failing service causes. */
-function consequencesOf(entry: Entry, findings: readonly Finding[], { pools }: ConfigurationDocument): string[] {
+function consequencesOf(entry: Entry, findings: readonly Finding[], { pools }: EffectiveDocument): string[] {
   const { kind, name } = entry
   if (kind === 'acme' || kind === 'dns-provider') {
     const hosts = new Set(entry.affects?.().sites)
@@ -49,7 +49,7 @@ function consequencesOf(entry: Entry, findings: readonly Finding[], { pools }: C
 }
 
 /** Makes a failing outbound proxy the cause of the failures behind it. */
-function withProxyFirst(findings: Finding[], failing: readonly Entry[], document: ConfigurationDocument): Finding[] {
+function withProxyFirst(findings: Finding[], failing: readonly Entry[], document: EffectiveDocument): Finding[] {
   const entry = failing.find(({ kind }) => kind === 'outbound-proxy')
   const proxy = entry && findings.find((one) => keyOf(one) === `dependency-failing/${nameOf(entry)}`)
   if (proxy === undefined) return findings

@@ -18,7 +18,7 @@ import type {
   VipView,
 } from '../schemas.ts'
 import { maxCodedLength, type NodeReport } from '../report.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { disabledListenersOf } from '../../config/schema/effective.ts'
 import type { HeartStatus } from '../../base/ipc/link.ts'
 import type { ListenerCounters } from '../counters.ts'
@@ -40,7 +40,7 @@ export interface OverviewInput {
   readonly atEpochMs: number
   readonly revision: number
   /** With discovered members in the place of DNS names. */
-  readonly document: ConfigurationDocument
+  readonly document: EffectiveDocument
   /** The state of the DNS names, by pool. */
   readonly sources?: ReadonlyMap<string, readonly DiscoveryView[]>
   /** Undefined until the heart's first status. */
@@ -224,7 +224,7 @@ function vipView(name: string, address: string, mode: string, fresh: readonly Re
 
 function listenerViews(
   listeners: readonly Listener[],
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   reports: readonly NodeReport[],
   rates: Rates,
 ): ListenerView[] {

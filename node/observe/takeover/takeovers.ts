@@ -4,7 +4,7 @@ import { forkMessages } from '../../../messages/en/fork.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import type { HeartStatus } from '../../base/ipc/link.ts'
 import type { Breakage, Takeover } from '../comparison-schemas.ts'
@@ -27,7 +27,7 @@ const breakage = (kind: Breakage['kind'], reason: Reason | undefined): Breakage[
 /** Adds `takeovers`, to each node its faults, and to each active-active VIP its announcers' problems. */
 export function withTakeovers(
   overview: ClusterOverview,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   measured: Measured,
 ): ClusterOverview {
   const compared = measured.comparison?.nodes ?? []
@@ -40,7 +40,7 @@ export function withTakeovers(
   return { ...overview, nodes, vips, takeovers: takeoversOf(overview, document, measured) }
 }
 
-function takeoversOf(overview: ClusterOverview, document: ConfigurationDocument, measured: Measured): Takeover[] {
+function takeoversOf(overview: ClusterOverview, document: EffectiveDocument, measured: Measured): Takeover[] {
   const { groups = [], nodes = [] } = measured.comparison ?? {}
   const scopes = new Set(document.vips.map(scopeOf))
   const undecided = undecidedNetwork(measured)
@@ -92,7 +92,7 @@ function takeoversOf(overview: ClusterOverview, document: ConfigurationDocument,
 
 function drainObstacle(
   { nodes }: ClusterOverview,
-  { failover }: ConfigurationDocument,
+  { failover }: EffectiveDocument,
   holder: string,
   name: string,
 ): Message | undefined {

@@ -2,7 +2,7 @@
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { scopeOf } from '../../base/ipc/measurements.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import type { Takeover } from '../comparison-schemas.ts'
 
@@ -16,7 +16,7 @@ function reasonOf({ name, transparent, forward = 'proxy', natHelper }: Listener)
 
 export function undrainable(
   live: { readonly listeners: readonly { readonly name: string; readonly connections: number }[] },
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
 ): (group: string) => Pick<Takeover, 'resets'> {
   const candidates = document.listeners.filter((listener) => reasonOf(listener) !== undefined)
   if (candidates.length === 0) return () => ({})

@@ -1,5 +1,5 @@
 /** What is in maintenance, computed once for each revision: a listener may have thousands of routes. Pure. */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { MaintenanceScope } from '../../config/schema/maintenance.ts'
 import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
 
@@ -8,7 +8,7 @@ const known = new WeakMap<
   { readonly maps: unknown; readonly sites: unknown; readonly scope: MaintenanceScope }
 >()
 
-export function maintenanceIn(document: ConfigurationDocument): MaintenanceScope {
+export function maintenanceIn(document: ExpandedDocument): MaintenanceScope {
   const { listeners, maps, sites } = document
   let entry = known.get(listeners)
   if (entry === undefined || entry.maps !== maps || entry.sites !== sites)
@@ -17,7 +17,7 @@ export function maintenanceIn(document: ConfigurationDocument): MaintenanceScope
 }
 
 /** Those with their own maintenance mode, and those whose routes are all in maintenance. */
-export function poolsInMaintenance(document: ConfigurationDocument): string[] {
+export function poolsInMaintenance(document: ExpandedDocument): string[] {
   const { pools } = maintenanceIn(document)
   return document.pools
     .filter(({ name, maintenance }) => maintenance?.enabled || pools.has(name))

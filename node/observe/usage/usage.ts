@@ -1,6 +1,6 @@
 /** Which sites and listeners use which pools. Each index is built when it is first read for a document. Pure. */
 import { mappedPools } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Pool } from '../../config/schema/document.ts'
 import { allPoolsOfListener } from './serving-pools.ts'
 
 /** One way through the configuration. `site` is empty for any host, and `pool` for a local reply. */
@@ -12,13 +12,13 @@ interface Use {
 type Index = ReadonlyMap<string, readonly Use[]>
 
 export class Usage {
-  readonly #document: ConfigurationDocument
+  readonly #document: EffectiveDocument
   readonly #indexes: Partial<Record<keyof Use, Index>> = {}
   #uses: readonly Use[] | undefined
   #pools: ReadonlyMap<string, Pool> | undefined
   #listeners: ReadonlyMap<string, readonly string[]> | undefined
 
-  constructor(document: ConfigurationDocument) {
+  constructor(document: EffectiveDocument) {
     this.#document = document
   }
 
@@ -37,7 +37,7 @@ export class Usage {
   }
 }
 
-function listenersByPool({ listeners, maps }: ConfigurationDocument): Map<string, string[]> {
+function listenersByPool({ listeners, maps }: EffectiveDocument): Map<string, string[]> {
   const byPool = new Map<string, string[]>()
   for (const listener of listeners)
     for (const pool of allPoolsOfListener(listener, maps)) {
@@ -47,7 +47,7 @@ function listenersByPool({ listeners, maps }: ConfigurationDocument): Map<string
   return byPool
 }
 
-function* usesIn({ listeners, maps = [] }: ConfigurationDocument): Generator<Use> {
+function* usesIn({ listeners, maps = [] }: EffectiveDocument): Generator<Use> {
   for (const { name: listener, pool: fallback, routes } of listeners) {
     // A map may choose among thousands of pools on thousands of routes, so its pools are not traced to sites.
     for (const pool of [fallback ?? '', ...mappedPools(routes, maps)]) yield { site: '', listener, pool }
@@ -57,8 +57,8 @@ function* usesIn({ listeners, maps = [] }: ConfigurationDocument): Generator<Use
   }
 }
 
-const known = new WeakMap<ConfigurationDocument, Usage>()
+const known = new WeakMap<EffectiveDocument, Usage>()
 
-export function usageOf(document: ConfigurationDocument): Usage {
+export function usageOf(document: EffectiveDocument): Usage {
   return known.getOrInsertComputed(document, () => new Usage(document))
 }

@@ -1,6 +1,6 @@
 /** Groups the VIPs of wildcard listeners, so that work and gossip do not grow with VIPs times pools. Pure. */
 import { scopeOf } from '../../base/ipc/measurements.ts'
-import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Vip } from '../../config/schema/document.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import { addressBytes, maskAt } from '../../config/values/cidr.ts'
 import { allPoolsOfListener } from './serving-pools.ts'
@@ -9,7 +9,7 @@ import { allPoolsOfListener } from './serving-pools.ts'
 const maxWildcardServices = { byVip: 1024, byZone: 20_000 }
 
 /** See `ServiceList.zones`. */
-export function wildcardZones(document: ConfigurationDocument): { zones: Vip[][]; isFolded: boolean } {
+export function wildcardZones(document: EffectiveDocument): { zones: Vip[][]; isFolded: boolean } {
   const index = vipListeners(document)
   const classes = [...Map.groupBy(document.vips, ({ name }) => index.wildcardsOf(name))].flatMap(
     ([listeners, vips]) => {

@@ -12,6 +12,7 @@ import { Alarms } from './alarms.ts'
 import { acknowledged, silenced } from './record.ts'
 import { assessed, memberOf, overviewOf, poolOf, reportOf } from './testing/overview.ts'
 import { httpReceiver } from './testing/receivers.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const epoch = 1_790_000_000_000
 
@@ -62,7 +63,7 @@ class Cluster {
       nowEpochMs: () => epoch + this.nowMs,
       assessment: () => assessed(this.#overview(nodeId)),
       state: () => ({
-        document: this.document,
+        active: revisionOf(this.document),
         certificates: [],
         membership: this.#membership,
         clusterId: 'c',

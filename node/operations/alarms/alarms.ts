@@ -33,7 +33,7 @@ import type { Notice } from './notices.ts'
 import { machineHosts } from './refused-addresses.ts'
 import { AlarmRecord } from './record.ts'
 import { type Alarm, AlarmTracker, keyOf } from './tracker.ts'
-import { runningDocument } from '../../state/passive.ts'
+import { runningRevision } from '../../state/passive.ts'
 
 export interface AlarmsOptions {
   readonly nodeId: string
@@ -45,7 +45,7 @@ export interface AlarmsOptions {
   readonly sealer: Sealer | undefined
   readonly state: () => Pick<
     ClusterState,
-    'document' | 'isPassive' | 'certificates' | 'membership' | 'clusterId' | 'level' | 'auditTotal' | 'auditSince'
+    'active' | 'isPassive' | 'certificates' | 'membership' | 'clusterId' | 'level' | 'auditTotal' | 'auditSince'
   >
   readonly assessment: () => Assessment
   /** Left out: budgets that no other node shares. */
@@ -226,7 +226,7 @@ export class Alarms {
   }
 
   #configure(): void {
-    const document = runningDocument(this.#options.state())
+    const document = runningRevision(this.#options.state()).effective
     if (document.alarms === this.#settings) return
     this.#settings = document.alarms
     // Every revision creates new objects. Unchanged settings must not reset the retry backoff.
@@ -316,7 +316,8 @@ export class Alarms {
     const { deliver, authority, call } = plan
     const { state, nodeId, rule = responderRule, timeoutMs = deliverWithinMs } = this.#options
     try {
-      const { document, membership, certificates, clusterId } = state()
+      const { active, membership, certificates, clusterId } = state()
+      const document = active.stored
       const own = [...document.vips.map(({ address }) => address), ...machineHosts(membership)]
       const stored = certificates.find(({ name }) => name === authority)
       if (authority !== undefined && stored?.kind !== 'authority')

@@ -9,6 +9,7 @@ import { ClusterState } from '../../state/machine/state.ts'
 import { Alarms } from './alarms.ts'
 import { assessed, overviewOf } from './testing/overview.ts'
 import { mailReceiver } from './testing/receivers.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 /** The tests replace `Date.now`. */
 const test = anyTest.serial
@@ -53,7 +54,7 @@ class Cluster {
         },
         nowMs: () => this.nowMs,
         assessment: () => views.get(this.leader)!,
-        state: () => ({ ...state, document: this.#document }),
+        state: () => ({ ...state, active: revisionOf(this.#document) }),
       })
       this.nodes.set(nodeId, alarms)
     }

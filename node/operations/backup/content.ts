@@ -107,7 +107,7 @@ export async function contentOf(
     if (secret === undefined) unreadable.push(`second factor of ${name}`)
     return [{ ...factor, sealedSecret: undefined, secret: Buffer.from(secret ?? []).toString('base64') }]
   })
-  const schedules = schedulesToSave(state.schedules, state.document, state, (planned) =>
+  const schedules = schedulesToSave(state.schedules, state.active, state, (planned) =>
     toSave(planned, 'a password of a scheduled change'),
   )
   const content = {

@@ -9,7 +9,6 @@ import type { TableWrites } from '../../state/records.ts'
 import { AlarmRecord } from '../alarms/record.ts'
 import { machineOfKey } from '../system/saved-settings.ts'
 import { partCoverage, tableCoverage, type Omission } from './coverage.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 const inventoryKeys = ['apiTokens', 'members', 'watches', 'silences', 'unreadable'] as const
 export type Inventory = Readonly<Record<(typeof inventoryKeys)[number], readonly string[]>>
@@ -56,7 +55,8 @@ export function omissionsOf(
 ): Message[] {
   const present = inventoryOf(state)
   const missing = (key: keyof typeof present): string[] => [...new Set(saved?.[key]).difference(new Set(present[key]))]
-  const registering = document.pools.filter(({ discover }) => discover?.some(({ type }) => type === 'registration'))
+  const { pools } = state.active.next(document).expanded
+  const registering = pools.filter(({ discover }) => discover?.some(({ type }) => type === 'registration'))
   const messages: Record<Omission, Message[]> = {
     registrations: naming(
       restoreMessages.registrations,
@@ -66,9 +66,7 @@ export function omissionsOf(
     members: naming(restoreMessages.members, missing('members')),
     watches: naming(restoreMessages.watches, saved?.watches),
     silences: naming(restoreMessages.silences, missing('silences')),
-    sessions: expandSites(document).pools.some(({ persistence }) => persistence !== undefined)
-      ? [restoreMessages.sessions()]
-      : [],
+    sessions: pools.some(({ persistence }) => persistence !== undefined) ? [restoreMessages.sessions()] : [],
     identity: [restoreMessages.identity()],
     history: [restoreMessages.history()],
   }

@@ -18,6 +18,7 @@ import { readActor } from '../../state/encoding/command.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { instantText, readAccept, readDue, readScheduleId, Schedules } from '../../state/revisions/schedules.ts'
 import type { Schedule } from '../../state/types.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** Its document has secrets in clear, and is not validated. */
 export type SavedSchedule = Omit<Schedule, 'text' | 'hash' | 'baseRevision'> & { readonly document: unknown }
@@ -26,7 +27,7 @@ type Transform = (document: ConfigurationDocument) => ConfigurationDocument
 /** `open` decrypts the secrets of a document. A change that cannot be rebased on `active` is saved as refused. */
 export function* schedulesToSave(
   schedules: readonly Schedule[],
-  active: ConfigurationDocument,
+  active: Revision,
   history: Pick<ClusterState, 'findRevision'>,
   open: Transform,
 ): Steps<SavedSchedule[]> {
@@ -38,7 +39,7 @@ export function* schedulesToSave(
     const planned = loaded.ok ? loaded.document : (migrate(JSON.parse(text)) as ConfigurationDocument)
     const base = room > 0 ? history.findRevision(baseRevision)?.document : undefined
     yield
-    const merged = base && mergeDocuments(base, planned, active)
+    const merged = base && mergeDocuments(base, planned, active.stored)
     const checked = merged && (yield* checkSteps(merged.document, active))
     const result = checked?.ok === true ? keepManaged(checked.document, active) : undefined
     const document = result?.ok === true ? result.document : planned
@@ -72,7 +73,7 @@ export function readSavedSchedules(backup: Fields): SavedSchedule[] {
 interface ScheduleTarget {
   readonly present: readonly Schedule[]
   /** The document after the restore. */
-  readonly document: ConfigurationDocument
+  readonly revision: Revision
   readonly seal: Transform
   /** The cluster may have nodes of the last release. */
   readonly isUpgrading: boolean
@@ -120,7 +121,7 @@ export function* planSchedules(saved: readonly SavedSchedule[], target: Schedule
 /** Undefined if its document is not valid. */
 function* restoredSchedule(saved: SavedSchedule, target: ScheduleTarget): Steps<Schedule | undefined> {
   const { document, ...rest } = saved
-  const checked = yield* checkSteps(migrate(document), target.document)
+  const checked = yield* checkSteps(migrate(document), target.revision)
   if (!checked.ok) return undefined
   yield
   const text = canonicalText(storedForm(target.seal(checked.document), target.isUpgrading))

@@ -12,10 +12,9 @@ import { parsedAddress } from '../../../vip/kernel/parsed-addresses.ts'
 import { interfaceIndex, SyscallError } from '../../../vip/kernel/syscalls.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { mapSteps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Vip } from '../../config/schema/document.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import { isLoopback } from '../../config/values/address.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 const rounds = 4
 const roundMs = 250
@@ -26,11 +25,11 @@ const maxConnections = 128
 const maxReadsPerRound = 256
 
 /** The addresses that responded. One is enough to decide, so the list may be incomplete. */
-export async function vipsInUse(document: ConfigurationDocument): Promise<string[]> {
+export async function vipsInUse(document: ExpandedDocument): Promise<string[]> {
   if (document.vips.length === 0) return []
   const { probed, claimed } = await probeNeighbours(document.vips)
   if (claimed.length > 0) return claimed
-  const index = vipListeners(expandSites(document))
+  const index = vipListeners(document)
   const others = document.vips.filter((vip) => !probed.has(vip))
   const targets = others.flatMap(({ name, address }) => {
     const listeners = index.of(name).filter(({ protocol }) => protocol !== 'udp')

@@ -8,7 +8,6 @@ import { drillsMessages } from '../../../messages/en/drills.ts'
 import { type Message, MessageError } from '../../../messages/message.ts'
 import { interfaceFor } from '../../../vip/kernel/addresses.ts'
 import type { HeartStatus } from '../../base/ipc/link.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { DrillMoment, DrillReport } from './schemas.ts'
@@ -187,7 +186,7 @@ async function requestsOf(context: ObservedNode, { vip, listener }: RunningDrill
     const read = (): Outcome => ({ failure: undefined })
     return [{ label: listener.name, host: address, port, isBare: true, request: Buffer.alloc(0), read }]
   }
-  const targets = drillTargets(effectiveDocument(context.state().document), vip)
+  const targets = drillTargets(context.state().active.effective, vip)
   const { memberQuestion } = context
   return servedRequests(targets, { address, memberQuestion, periodMs, timeoutMs: requestTimeoutMs })
 }

@@ -1,9 +1,9 @@
 /** The preconditions of a drill, and the roles of its nodes. */
 import test from 'ava'
 import type { ClusterOverview, DrillKind, NodeReport, NodeView } from '../../api/contract/types.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { parseYaml } from '../../config/yaml/yaml.ts'
 import { drillKinds, planDrill } from './plan.ts'
+import { effectiveOf } from '../../config/testing/revisions.ts'
 
 const report = (id: string, more: Partial<NodeReport> = {}): NodeReport =>
   ({
@@ -30,7 +30,7 @@ const overview = (more: object = {}): ClusterOverview =>
     ...more,
   }) as unknown as ClusterOverview
 const documentWith = (web: string) =>
-  effectiveDocument(
+  effectiveOf(
     parseYaml(`{haechi: 1, vips: [{name: front, address: 192.0.2.100}], pools: [{name: app}],
       listeners: [{name: web, vip: front, port: 80, ${web}}]}`).document,
   )

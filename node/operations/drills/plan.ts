@@ -4,7 +4,7 @@ import { type Message, messageAt, textOf } from '../../../messages/message.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
 import type { DrillKind } from './schemas.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { drillTargets } from './targets.ts'
 
 /** What each drill does and how it affects clients. Shown for confirmation before it starts. */
@@ -60,7 +60,7 @@ export function planDrill(
   overview: ClusterOverview,
   kind: DrillKind,
   running: boolean,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
 ): Planned {
   const obstacles: Message[] = []
   if (running) obstacles.push(drillsMessages.running())
@@ -96,10 +96,7 @@ function notFit({ id, report }: NodeView, revision: number): Message[] {
  * The first held VIP that has a listener. Requests to servers are preferred, because they prove the most, and then a VIP
  * that is known to be meant for clients. Only `document` shows the ports that disabled listeners reserve.
  */
-function probedVip(
-  overview: ClusterOverview,
-  document: ConfigurationDocument,
-): Omit<DrillPlan, 'observer'> | undefined {
+function probedVip(overview: ClusterOverview, document: EffectiveDocument): Omit<DrillPlan, 'observer'> | undefined {
   const index = vipListeners(overview)
   const ports = vipListeners(document)
   const used = new Set(overview.nodes.flatMap(({ report }) => report?.wildcardClients?.map(({ vip }) => vip) ?? []))

@@ -1,13 +1,13 @@
 /** The requests that a drill derives from a configuration. */
 import test from 'ava'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { parseYaml } from '../../config/yaml/yaml.ts'
 import { drillTargets, urlOf } from './targets.ts'
+import { effectiveOf } from '../../config/testing/revisions.ts'
 
 function urls(text: string): string[] {
   const parsed = parseYaml(`haechi: 1\nvips: [{name: main, address: 192.0.2.100}]\n${text}`)
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems))
-  return drillTargets(effectiveDocument(parsed.document), 'main').map(urlOf)
+  return drillTargets(effectiveOf(parsed.document), 'main').map(urlOf)
 }
 
 test('each site is probed by its name, and so is each path that has its own servers', (t) => {

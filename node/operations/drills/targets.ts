@@ -1,5 +1,5 @@
 /** The requests with which a drill reaches the servers behind a VIP. Pure. */
-import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Route } from '../../config/schema/document.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import { type HttpListener, isHttp, routesWithDefault } from '../../config/sites/reach.ts'
 import { poolsOf } from '../../config/sites/route-hosts.ts'
@@ -20,7 +20,7 @@ export interface DrillTarget {
 export const urlOf = ({ protocol, authority, path }: DrillTarget): string => `${protocol}://${authority}${path}`
 
 /** One target for each listener, site and pool, HTTPS first. @param document an effective document */
-export function drillTargets(document: ConfigurationDocument, vip: string): DrillTarget[] {
+export function drillTargets(document: EffectiveDocument, vip: string): DrillTarget[] {
   const index = vipListeners(document)
   const address = document.vips.find(({ name }) => name === vip)?.address ?? ''
   return index

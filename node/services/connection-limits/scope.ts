@@ -3,7 +3,7 @@
  * which several nodes accept clients stays per node, because one of them could otherwise use all of it. Pure.
  */
 import type { VipState } from '../../../vip/kernel/types.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
 import { ownAddressesOf } from '../../config/values/listener-address.ts'
@@ -29,7 +29,7 @@ function roleOf(bits: number): Role | undefined {
 }
 
 /** @param states by the names of the VIPs */
-export function scopeOf(document: ConfigurationDocument, states: ReadonlyMap<string, VipState>): Scope {
+export function scopeOf(document: EffectiveDocument, states: ReadonlyMap<string, VipState>): Scope {
   const index = vipListeners(document)
   const byListener = new Map<Listener, number>()
   const byWildcards = new Map<readonly Listener[], number>()

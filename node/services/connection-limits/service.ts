@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { VipState, VipStatus } from '../../../vip/kernel/types.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { sitePartsWith } from '../../config/schema/site-parts.ts'
 import { perPart } from '../../config/values/per-part.ts'
 import type { PoolPlan, RouteTable } from '../../traffic/proxy/route/table.ts'
@@ -38,7 +38,7 @@ function limitedMembers({ members }: PoolPlan): ReadonlyMap<string, number> {
 }
 
 interface Limits {
-  readonly document: ConfigurationDocument
+  readonly document: EffectiveDocument
   readonly listeners: RouteTable['listeners']
   /** The pools with a limit, by name. */
   readonly pools: ReadonlyMap<string, PoolPlan>
@@ -46,7 +46,7 @@ interface Limits {
 }
 
 /** Undefined if no limit of the document can ever count another node. */
-function limitsOf(document: ConfigurationDocument, { listeners, pools }: RouteTable): Limits | undefined {
+function limitsOf(document: EffectiveDocument, { listeners, pools }: RouteTable): Limits | undefined {
   const limited = pools.filter((pool) => pool.maxConnections > 0 || (pool.queue && limitedMembers(pool).size > 0))
   const ofSites = sitePartsWith(document, 'access').some(({ owner }) => owner.access?.maxRequestsPerSource)
   const guarded = document.listeners.filter((listener) => ofSites || limitsSources(listener))
@@ -78,7 +78,7 @@ export class ConnectionLimits implements Service {
     })
   }
 
-  extendTable(document: ConfigurationDocument, table: RouteTable): RouteTable {
+  extendTable(document: EffectiveDocument, table: RouteTable): RouteTable {
     this.#limits = limitsOf(document, table)
     this.#scope = undefined
     if (this.#limits === undefined) this.stop()

@@ -1,8 +1,8 @@
 /** Only the leader runs discovery, and it reports no scope while that works. The document has it on every node. Pure. */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { Entry } from '../../observe/dependencies/entry.ts'
 
-export function withDiscoveryScope(entry: Entry, { pools }: ConfigurationDocument): Entry {
+export function withDiscoveryScope(entry: Entry, { pools }: ExpandedDocument): Entry {
   const { kind, name, affects } = entry
   if (affects !== undefined || (kind !== 'consul' && kind !== 'kubernetes')) return entry
   const users = () =>

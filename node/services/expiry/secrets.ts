@@ -34,7 +34,8 @@ export interface SecretDates {
 /** Makes a function that decrypts only the secrets that the previous document lacked. */
 export function secretDateFinder(sealer: Sealer | undefined) {
   let known = new Map<string, Deadline | undefined>()
-  return function* ({ document, provider }: Pick<Store, 'document' | 'provider'>): Steps<SecretDates> {
+  return function* ({ active, provider }: Pick<Store, 'active' | 'provider'>): Steps<SecretDates> {
+    const document = active.stored
     const secrets = secretsByPath(document)
     const periods = new Map<string, Deadline | undefined>()
     const deadlines = new Map<string, Deadline>()
@@ -57,7 +58,7 @@ export function secretDateFinder(sealer: Sealer | undefined) {
         kind: 'secret',
         name,
         deadline,
-        affects: () => scopeOfFields(document, field === undefined ? [] : [field]),
+        affects: () => scopeOfFields(active, document, field === undefined ? [] : [field]),
       }
     })
     const exists = (path: string): boolean => (path === providerSecretPath ? provider !== undefined : secrets.has(path))

@@ -64,7 +64,7 @@ export class ExpiryService implements Service {
     const own = withKnownSuccesses(collected, this.#entries)
     const replicated = [...this.#stored, ...this.#secrets.entries, ...this.#tokens]
     const merged = mergeEntries(nodeId, [...own, ...replicated], reports(), nowEpochMs)
-    this.#entries = merged.map((entry) => withDiscoveryScope(entry, cluster.state().document))
+    this.#entries = merged.map((entry) => withDiscoveryScope(entry, cluster.state().active.expanded))
     const failing = this.#entries.filter(({ failingNodes }) => failingNodes?.length)
     const key = failing.map((entry) => `${nameOf(entry)} ${entry.failingNodes!.join()}`).join()
     const atMs = performance.now()
@@ -90,12 +90,12 @@ export class ExpiryService implements Service {
 
   #readStore(nowEpochMs: number): void {
     const { cluster, log } = this.#context
-    const { certificates, document, provider } = cluster.state()
+    const { certificates, active, provider } = cluster.state()
     const read = this.#read
-    const isSame = read?.certificates === certificates && read.document === document && read.provider === provider
+    const isSame = read?.certificates === certificates && read.active === active && read.provider === provider
     if (this.#isReading || (isSame && Math.abs(nowEpochMs - read.atEpochMs) < rereadMs)) return
     this.#isReading = true
-    this.#read = { certificates, document, provider, atEpochMs: nowEpochMs }
+    this.#read = { certificates, active, provider, atEpochMs: nowEpochMs }
     void this.#readInSlices(this.#read, nowEpochMs)
       .catch((error: Error) => log('error', `expiry dates cannot be read: ${error.message}`, { stack: error.stack }))
       .finally(() => (this.#isReading = false))

@@ -1,6 +1,6 @@
 /** The ports and addresses that listeners need from their host. Pure. */
 import { listenerPorts } from '../../config/ports.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { isWildcard, kindOf } from '../../config/values/address.ts'
 import type { ConfiguredPort, PortUse } from '../../config/values/port-use.ts'
 
@@ -10,7 +10,7 @@ export interface Place extends ConfiguredPort {
 }
 
 /** The kernel forwards the packets of the other listeners, which so need neither a socket nor a local address. */
-export function placesOf(document: ConfigurationDocument): Place[] {
+export function placesOf(document: ExpandedDocument): Place[] {
   const vips = new Set(document.vips.map(({ address }) => address))
   return listenerPorts(document)
     .filter(({ isForwarded }) => !isForwarded)

@@ -6,7 +6,7 @@ import { about } from '../../../messages/en/common.ts'
 import { hostMessages } from '../../../messages/en/host.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { disk } from '../../base/disk/disk.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { joinHostPort } from '../../config/values/address.ts'
 import { collide } from '../../config/values/port-use.ts'
 import type { NodeReport } from '../../observe/report.ts'
@@ -62,7 +62,7 @@ export class ListenerChecks implements Service {
     this.#context.peers.listen(topic, (_from, places) => this.#inspect(places as Place[]))
   }
 
-  async listen(document: ConfigurationDocument): Promise<void> {
+  async listen(document: EffectiveDocument): Promise<void> {
     this.#places = placesOf(document)
     this.#nextCheckMs = 0
   }

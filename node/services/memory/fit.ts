@@ -2,7 +2,7 @@
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded } from '../../../messages/message.ts'
 import { featureRules } from '../../config/feature-rules.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
 
 const mebibyte = 1024 * 1024
 const memberBytes = 6.4 * 1024
@@ -24,7 +24,7 @@ export function idleBytes(workers: number, isCluster: boolean): number {
 }
 
 /** Compares with the smallest node, because any node may have to serve everything. */
-export function memoryWarnings(document: ConfigurationDocument, nodes: readonly NodeMemory[]): Problem[] {
+export function memoryWarnings(document: ExpandedDocument, nodes: readonly NodeMemory[]): Problem[] {
   const [node] = nodes.toSorted((a, b) => a.budgetBytes - b.budgetBytes)
   if (node === undefined) return []
   const figures = (bytes: number) => ({

@@ -6,6 +6,7 @@ import { ServiceChannels } from '../../traffic/proxy/control/channels.ts'
 import { readMemoryUsage, type MemoryUsage } from './usage.ts'
 import { memoryWarnings } from './fit.ts'
 import { MemoryService } from './service.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const mebibyte = 1024 * 1024
 
@@ -134,7 +135,7 @@ test('settings that the smallest node cannot hold get a warning at the field to 
     const listeners = [{ name: 'front', address: '127.0.0.1', port: 80, pool: 'web', ...listener }]
     const { document } = validateDocument({ haechi: 1, pools, listeners, ...more })
     return service
-      .warningsOf(document)
+      .warningsOf(revisionOf(document))
       .map(({ field, message }) => `${field}: ${message}`)
       .join('\n')
   }

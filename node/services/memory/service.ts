@@ -2,7 +2,7 @@
 import { trimHeap } from '../../../libc/free-memory.ts'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded, type Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { Problem } from '../../config/schema/document.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeReport, NodeTrouble } from '../../observe/report.ts'
 import { agentSocket } from '../../operations/updates/agent.ts'
@@ -14,6 +14,7 @@ import { idleBytes, memoryWarnings } from './fit.ts'
 import { readMemoryUsage, type MemoryUsage } from './usage.ts'
 import { atStartup } from '../../base/disk/startup.ts'
 import { problemsOfExpanded } from '../../config/expansion/origins.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 const mebibyte = 1024 * 1024
 /** The free share of the limit at which the cache stops growing, and at which each level of pressure begins. */
@@ -132,10 +133,10 @@ export class MemoryService implements Service {
   }
 
   /** The settings of a document that this node or another one cannot hold. */
-  warningsOf(document: ConfigurationDocument): Problem[] {
+  warningsOf({ expansion }: Revision): Problem[] {
     const reports = [{ id: this.#context.nodeId, ...this.report() }, ...this.#context.reports()]
     const nodes = reports.flatMap(({ id, memory }) => (memory === undefined ? [] : { id, ...memory }))
-    return problemsOfExpanded(document, (expanded) => memoryWarnings(expanded, nodes))
+    return problemsOfExpanded(expansion, (expanded) => memoryWarnings(expanded, nodes))
   }
 
   metrics(page: Page): void {

@@ -6,7 +6,7 @@ import { MessageError, type Message } from '../../../messages/message.ts'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
 import { waitingDisk } from '../../base/disk/disk.ts'
 import { hasHttp3 } from '../../config/rules/http3.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import { loadQuicAddon, quicAddonFile } from '../../traffic/proxy/transport/quic/load.ts'
 import {
@@ -47,11 +47,11 @@ export class QuicService implements Service {
     this.#context = context
   }
 
-  async probeFiles({ listeners }: ConfigurationDocument): Promise<void> {
+  async probeFiles({ listeners }: EffectiveDocument): Promise<void> {
     if (this.#steering === undefined && listeners.some(hasHttp3)) await waitingDisk.probe(quicAddonFile)
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     if (this.#steering !== undefined || !document.listeners.some(hasHttp3)) return
     const addon = loadAddon()
     if (addon === undefined) return

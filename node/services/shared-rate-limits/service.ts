@@ -1,5 +1,5 @@
 /** Carries the usage of rate limits with `scope: cluster` between this node's workers and the other nodes. */
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'
 import {
@@ -37,7 +37,7 @@ export class RateService implements Service {
     peers.listen(topic, (_from, body) => this.#receive(body))
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const isUsed =
       document.listeners.some(hasClusterLimit) ||
       sitePartsWith(document, 'rateLimit').some(({ owner }) => owner.rateLimit?.scope === 'cluster')

@@ -1,5 +1,5 @@
 import test from 'ava'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import { testContext } from '../testing/context.ts'
 import { UncoveredClientsService } from './service.ts'
 
@@ -13,7 +13,7 @@ test('the finding ends 15 minutes after the last refusal, or with its listener',
   for (const name of ['once', 'twice', 'removed']) refuse(name)
   minutes = 14
   refuse('twice')
-  service.configure({ listeners: [{ name: 'once' }, { name: 'twice' }] } as unknown as ConfigurationDocument)
+  service.configure({ listeners: [{ name: 'once' }, { name: 'twice' }] } as unknown as EffectiveDocument)
   t.deepEqual(listeners(), ['once', 'twice'])
   minutes = 15
   t.deepEqual(listeners(), ['twice'])

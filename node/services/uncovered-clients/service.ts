@@ -1,7 +1,7 @@
 /** Reports listeners that refuse clients with a valid chain, because no revocation list covers their certificates. */
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded } from '../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import type { UncoveredChannel, UncoveredClient } from '../../traffic/proxy/tls/uncovered-clients.ts'
 import type { Service, ServiceContext } from '../context.ts'
@@ -21,7 +21,7 @@ export class UncoveredClientsService implements Service {
       void this.#refusals.set(client.listener, { client, atMs: nowMs() })
   }
 
-  configure({ listeners }: ConfigurationDocument): void {
+  configure({ listeners }: EffectiveDocument): void {
     for (const name of this.#refusals.keys())
       if (!listeners.some((listener) => listener.name === name)) this.#refusals.delete(name)
   }

@@ -5,11 +5,10 @@
 import { nameTaken, type CreateOnly } from '../create-only.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
 import type { Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { done, verdict } from '../audit-content.ts'
 import { Fields } from '../codec/fields.ts'
 import type { Applied, Grant, GrantContent, StoredApiToken, StoredUser } from '../types.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 export const grantsLevel = 7
 export const allRights = ['members', 'maintenance', 'canary', 'purge'] as const
@@ -65,7 +64,7 @@ export function withGrants(grants: readonly Grant[], added: readonly GrantConten
 /** Adds or replaces a grant. Holders and pools that were removed since it was proposed are left out. */
 export function putGrant(
   parts: GrantParts & Holders,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   { grant, expectNone }: { readonly grant: GrantContent } & CreateOnly,
 ): Applied {
   if (expectNone && parts.grants.some(({ name }) => name === grant.name)) return nameTaken(grant.name)
@@ -96,9 +95,9 @@ export function dropRemovedHolders(parts: GrantParts & Holders): void {
   }))
 }
 
-export function dropRemovedPools(parts: GrantParts, document: ConfigurationDocument): void {
+export function dropRemovedPools(parts: GrantParts, document: ExpandedDocument): void {
   if (parts.grants.length === 0) return
-  const names = new Set(expandSites(document).pools.map(({ name }) => name))
+  const names = new Set(document.pools.map(({ name }) => name))
   if (parts.grants.every(({ pools }) => pools.every((name) => names.has(name)))) return
   parts.grants = parts.grants.map((grant) => ({
     ...grant,

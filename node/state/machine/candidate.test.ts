@@ -13,6 +13,7 @@ import { encodeCommand } from '../encoding/command.ts'
 import { commandLevel, oldestPeer } from '../level.ts'
 import { completeOld } from '../old-entries/complete.ts'
 import { ClusterState } from './state.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const actor = { name: 'kim', from: '', node: 'n1' }
 const change = (document, expectRevision, comment = '') => ({
@@ -85,7 +86,7 @@ test('every form of an entry gives the same revisions and audit text, wherever a
         const isRollback = size === 'rollback' && revision > 1
         const value = isRollback ? old.findRevision(1).document : size === 'small' ? { ...document, pools } : next
         const body = {
-          ...change(checkDocument(value, document).document, revision, `step ${at}`),
+          ...change(checkDocument(value, revisionOf(document)).document, revision, `step ${at}`),
           ...(isRollback && { kind: 'config-rollback', toRevision: 1 }),
         }
         const outcome = apply(whole, body)

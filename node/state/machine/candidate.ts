@@ -20,6 +20,7 @@ import { commandLevel } from '../level.ts'
 import { isUnvalidated, oldResultOf, type OldContent, type Stored } from '../old-entries/entries.ts'
 import { proposedOf } from '../revisions/proposed.ts'
 import type { DocumentChange, Proposed, Submission, Verdict } from '../types.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export interface NextRevision {
   readonly text: string
@@ -36,49 +37,49 @@ export interface OwnProposal {
   last?: { readonly text: string; readonly document: ConfigurationDocument } | undefined
 }
 
-interface Active {
+interface Current {
   readonly level: number
   readonly revision: number
   readonly text: string
-  readonly document: ConfigurationDocument
-  /** Set if the text cannot be loaded, so that `document` is that of an earlier revision. */
+  readonly active: Revision
+  /** Set if the text cannot be loaded, so that `active` is an earlier revision. */
   readonly failure?: Message | undefined
 }
 
 /** Validates a change, and gives its entry in the format of the cluster's level, or the reason why there is none. */
-export function* entryOf(change: DocumentChange, active: Active, own: OwnProposal): Steps<Submission | Verdict> {
-  const { failure } = active
+export function* entryOf(change: DocumentChange, current: Current, own: OwnProposal): Steps<Submission | Verdict> {
+  const { active, failure } = current
   // Any other change was made from the earlier document, and would discard the active revision unnoticed.
   if (failure !== undefined && change.kind !== 'config-rollback' && change.kind !== 'restore')
     return verdict('invalid', failure)
   let { document } = change
   // JSON writes a lone surrogate as an escape.
   if (!isValidated(document) || canonicalText(document).includes('\\ud')) {
-    const result = yield* checkSteps(wellFormed(document), active.document)
+    const result = yield* checkSteps(wellFormed(document), active)
     if (!result.ok) return verdict('invalid', firstProblem(result))
     document = result.document
   }
-  const [newer] = newerFields(document, active.level)
+  const [newer] = newerFields(document, current.level)
   if (newer !== undefined)
     return verdict(
       'invalid',
-      about(newer.field, clusterMessages.needsLevel({ level: newer.level, current: active.level })),
+      about(newer.field, clusterMessages.needsLevel({ level: newer.level, current: current.level })),
     )
-  const isUpgrading = active.level < commandLevel
+  const isUpgrading = current.level < commandLevel
   const stored = storedForm(document, isUpgrading)
   // Until the upgrade is finished, a text means what it means to the last release. This node must hold what the others load.
   const loaded = isUpgrading ? migrate(stored) : document
   if (loaded !== document) {
-    const result = yield* checkSteps(loaded, active.document)
+    const result = yield* checkSteps(loaded, active)
     if (!result.ok) {
-      const cause = clusterMessages.needsLevel({ level: commandLevel, current: active.level })
+      const cause = clusterMessages.needsLevel({ level: commandLevel, current: current.level })
       return verdict('invalid', about(result.problems[0]!.field, cause))
     }
     document = result.document
   }
   own.last = { text: canonicalText(stored), document }
   // An outdated change is still proposed, because only the log can tell a conflict from a repeated request.
-  const base = change.expectRevision === active.revision ? active : undefined
+  const base = change.expectRevision === current.revision ? { text: current.text, document: active.stored } : undefined
   const { document: _document, ...rest } = change
   const proposed = yield* proposedOf(document, base, stored)
   // A rollback to the earlier document differs from the active revision, but this node cannot say how.

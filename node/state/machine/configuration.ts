@@ -21,13 +21,13 @@ import { lineOf, maxDetailLines } from '../revisions/proposed.ts'
 import { StoredRevision } from '../revisions/revision.ts'
 import type { RevisionMeta } from '../revisions/history-records.ts'
 import type { Parts } from '../encoding/snapshot.ts'
-import type { Actor, Applied, DocumentChange, Revision, Submission, Verdict } from '../types.ts'
+import type { Actor, Applied, DocumentChange, HistoryEntry, Submission, Verdict } from '../types.ts'
 import { storePersistenceNames } from '../persistence-names.ts'
 import { commandLevel } from '../level.ts'
 import { recordChange } from '../managers.ts'
 import { dropRemovedPools } from '../accounts/grants.ts'
 import { candidateOf, entryOf, firstProblem, type Candidate, type NextRevision, type OwnProposal } from './candidate.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
+import { Revision } from '../../config/revision/revision.ts'
 
 /** The most revisions whose summary is cached. */
 const maxSummaries = 1000
@@ -53,14 +53,14 @@ type DocumentCommand = Extract<ReadCommand, { readonly expectRevision: number } 
 /** The newest revision that this node can load. */
 interface Loaded {
   readonly revision: number
-  readonly document: ConfigurationDocument
+  readonly active: Revision
   /** Why it cannot load the active revision; undefined if that is this one. */
   readonly failure?: Message | undefined
 }
 
 export class Configuration {
   readonly #parts: ConfigurationParts
-  #loaded: Loaded = { revision: 0, document: emptyDocument() }
+  #loaded: Loaded = { revision: 0, active: new Revision(emptyDocument()) }
   readonly #summaries = new Map<number, readonly Message[]>()
   readonly #own: OwnProposal = {}
   /** The result of the command that is applied next. */
@@ -75,8 +75,8 @@ export class Configuration {
   *load(): Steps {
     let failure: Message | undefined
     for (const { revision } of this.#parts.revisions.toReversed()) {
-      const result = yield* loadSteps(this.#parts.history.text(revision)!)
-      if (result.ok) this.#loaded = { revision, document: result.document }
+      const result = yield* loadSteps(this.#parts.history.text(revision)!, this.active)
+      if (result.ok) this.#loaded = { revision, active: this.active.next(result.document) }
       if (result.ok) break
       failure ??= clusterMessages.notLoaded({ revision, problem: firstProblem(result) })
     }
@@ -89,9 +89,14 @@ export class Configuration {
     return this.#loaded
   }
 
-  /** The document that this node serves. Frozen. */
+  /** The revision that this node serves. */
+  get active(): Revision {
+    return this.#loaded.active
+  }
+
+  /** Its stored form. Frozen. */
   get document(): ConfigurationDocument {
-    return this.#loaded.document
+    return this.active.stored
   }
 
   /** The number of the active revision; 0: there is none yet. */
@@ -100,19 +105,19 @@ export class Configuration {
   }
 
   /** The newest revision; undefined when there is none yet. */
-  get current(): Revision | undefined {
+  get current(): HistoryEntry | undefined {
     const meta = this.#parts.revisions.at(-1)
     return meta === undefined ? undefined : new StoredRevision(meta, () => this.document)
   }
 
   /** One revision; undefined when it does not exist or is no longer kept. */
-  findRevision(revision: number): Revision | undefined {
+  findRevision(revision: number): HistoryEntry | undefined {
     const meta = this.#parts.revisions.findLast((one) => one.revision === revision)
     return meta === undefined ? undefined : this.#stored(meta)
   }
 
   /** At most `limit` revisions below `before` (default: all), newest first. Documents are read on demand. */
-  revisions(before: number | undefined, limit: number): Revision[] {
+  revisions(before: number | undefined, limit: number): HistoryEntry[] {
     const { revisions } = this.#parts
     const end = before === undefined ? revisions.length : revisions.findLastIndex((one) => one.revision < before) + 1
     const start = Math.max(0, end - limit)
@@ -122,7 +127,7 @@ export class Configuration {
       .map((meta) => this.#stored(meta))
   }
 
-  #stored(meta: RevisionMeta): Revision {
+  #stored(meta: RevisionMeta): HistoryEntry {
     return new StoredRevision(meta, () => atOnce(this.documentSteps(meta.revision))!)
   }
 
@@ -198,7 +203,7 @@ export class Configuration {
       // A new cluster has one node, and its command level is raised next.
       level: command.kind === 'init' ? Number.MAX_SAFE_INTEGER : level,
       text: (revision) => (revision === undefined ? history.newestText : history.text(revision)!),
-      known: this.document,
+      known: this.active,
     }
     return yield* candidateOf(command, stored, this.#own)
   }
@@ -274,13 +279,16 @@ export class Configuration {
     // During an upgrade, the same objects must count as changed on the nodes of both releases.
     const compared = (one: ConfigurationDocument) => (parts.level < commandLevel ? withFilledDefaults(one) : one)
     if (manager !== undefined) recordChange(parts.managers, manager, compared(this.document), compared(document))
-    storePersistenceNames(parts, this.document, document)
-    this.#loaded = { revision: this.revision, document }
-    dropRemovedPools(parts, document)
-    if (parts.discovery.size > 0)
-      parts.discovery = withUpdates(parts.discovery, [], discoveryKeysOf(expandSites(document)))
+    const active = this.active.next(document)
+    storePersistenceNames(parts, this.active, active)
+    this.#loaded = { revision: this.revision, active }
+    dropRemovedPools(parts, active.expanded)
+    if (parts.discovery.size > 0) parts.discovery = withUpdates(parts.discovery, [], active.index(discoveryKeys))
   }
 }
+
+/** An index, because each batch of results needs the keys, and a large site has hundreds of batches. */
+export const discoveryKeys = ({ expanded }: Revision): ReadonlySet<string> => discoveryKeysOf(expanded)
 
 /** The differences between two documents, with their values. Unlike the audit log's lines, they are not replicated. */
 function summaryOf(before: ConfigurationDocument, after: ConfigurationDocument): Message[] {
@@ -288,7 +296,7 @@ function summaryOf(before: ConfigurationDocument, after: ConfigurationDocument):
 }
 
 function emptyDocument(): ConfigurationDocument {
-  const result = atOnce(loadSteps('{}'))
+  const result = atOnce(readStored('{}'))
   if (!result.ok) throw new Error('the empty document is not valid')
   return result.document
 }

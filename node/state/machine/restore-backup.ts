@@ -118,12 +118,12 @@ export function restoreBackup(
   restoreManagers(parts.managers, managers, document)
   parts.grants = grants
   dropRemovedHolders(parts)
-  dropRemovedPools(parts, document)
+  dropRemovedPools(parts, configuration.active.next(document).expanded)
   if (becomesPassive) setMode(parts.records.activation, 'passive', index)
   if (hasRevision) configuration.addRevision(candidate, command)
   for (const { name, writes } of tables) parts.records[name].write(writes, index)
   // The backup may have names of pools that were not restored, or names that other pools have here.
-  storePersistenceNames(parts, configuration.document, configuration.document)
+  storePersistenceNames(parts, configuration.active, configuration.active)
   for (const schedule of schedules) parts.schedules.put({ ...schedule, baseRevision: configuration.revision })
   if (schedules.length > 0) configuration.keepActive()
   const detail = [

@@ -6,7 +6,7 @@ import type { StoredText } from '../codec/stored-text.ts'
 import { auditMessages } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { textOf, type Message } from '../../../messages/message.ts'
-import { discoveryKeysOf } from '../../config/rules/discovery.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
 import type { Entry, Membership } from '../../../consensus/core/types.ts'
@@ -36,7 +36,7 @@ import type {
   DocumentChange,
   Grant,
   Outcome,
-  Revision,
+  HistoryEntry,
   Schedule,
   SessionUpdate,
   StoredApiToken,
@@ -48,7 +48,7 @@ import type {
   Submission,
   Verdict,
 } from '../types.ts'
-import { Configuration } from './configuration.ts'
+import { Configuration, discoveryKeys } from './configuration.ts'
 import { consumeJoinToken, createJoinToken, joinProblem, type JoinClaim } from './join-tokens.ts'
 import { checkRaise, raiseLevel } from './raise-level.ts'
 import { activate, restoreBackup } from './restore-backup.ts'
@@ -59,7 +59,6 @@ import { putManagers } from '../managers.ts'
 import { deleteGrant, putGrant } from '../accounts/grants.ts'
 import { isPassiveIn } from '../passive.ts'
 import { rememberRemovals } from './removals.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 const maxPage = 1000
 const system: Actor = { name: 'system', from: '', node: '' }
@@ -216,7 +215,12 @@ export class ClusterState {
     return this.#configuration.loaded.failure
   }
 
-  /** The document of `loadedRevision`, in today's form. Frozen. */
+  /** The configuration of `loadedRevision`, in all its forms. */
+  get active(): Revision {
+    return this.#configuration.active
+  }
+
+  /** The stored form of `active`, in today's format. Frozen. It lacks the listeners and pools of sites. */
   get document(): ConfigurationDocument {
     return this.#configuration.document
   }
@@ -227,12 +231,12 @@ export class ClusterState {
   }
 
   /** The newest revision; undefined when there is none yet. */
-  get current(): Revision | undefined {
+  get current(): HistoryEntry | undefined {
     return this.#configuration.current
   }
 
   /** One revision; undefined when it does not exist or is no longer kept. */
-  findRevision(revision: number): Revision | undefined {
+  findRevision(revision: number): HistoryEntry | undefined {
     return this.#configuration.findRevision(revision)
   }
 
@@ -242,7 +246,7 @@ export class ClusterState {
   }
 
   /** At most `limit` revisions below `before` (default: all), newest first. Documents are read on demand. */
-  revisions(before: number | undefined, limit: number): Revision[] {
+  revisions(before: number | undefined, limit: number): HistoryEntry[] {
     return this.#configuration.revisions(before, Math.min(limit, maxPage))
   }
 
@@ -465,7 +469,7 @@ export class ClusterState {
       case 'config-rollback':
         return configuration.apply(command)
       case 'grant-put':
-        return putGrant(parts, configuration.document, command)
+        return putGrant(parts, configuration.active.expanded, command)
       case 'grant-delete':
         return deleteGrant(parts, command.name)
       case 'user-put':
@@ -488,11 +492,7 @@ export class ClusterState {
         this.#sessionsApplied?.(command.entries, command.actor)
         return ok
       case 'discovery':
-        parts.discovery = withUpdates(
-          parts.discovery,
-          command.updates,
-          discoveryKeysOf(expandSites(configuration.document)),
-        )
+        parts.discovery = withUpdates(parts.discovery, command.updates, configuration.active.index(discoveryKeys))
         return ok
       case 'records':
         return parts.records[command.table].write(command.writes, index)

@@ -15,6 +15,7 @@ import { isFields } from '../../config/values/fields.ts'
 import { applySplice, type Splice } from '../codec/splice.ts'
 import { changesOf } from '../revisions/proposed.ts'
 import { completeOld } from './complete.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 export type OldContent = { readonly document: unknown } | { readonly splice: Splice } | { readonly toRevision: number }
 
@@ -23,7 +24,7 @@ export interface Stored {
   /** The text of the active revision, or of a given one. */
   text(revision?: number): string
   /** The loaded document, whose parts are shared instead of parsed. */
-  readonly known: ConfigurationDocument
+  readonly known: Revision
 }
 
 export type OldResult =
@@ -33,7 +34,7 @@ export type OldResult =
 
 export function* oldResultOf(content: OldContent, { level, text, known }: Stored): Steps<OldResult> {
   function* parse(json: string): Steps<ConfigurationDocument> {
-    return (yield* parseSharing(json, known)) as ConfigurationDocument
+    return (yield* parseSharing(json, known.stored)) as ConfigurationDocument
   }
   const active = (yield* completeOld(yield* parse(text() || '{}'))).value as ConfigurationDocument
   let value: unknown

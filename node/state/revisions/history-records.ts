@@ -8,10 +8,10 @@ import { StoredText } from '../codec/stored-text.ts'
 import { separateLimitsLevel } from './controller-changes.ts'
 import { DocumentHistory, type RevisionGroup } from './history.ts'
 import { writers, type Writer } from './retention.ts'
-import type { Revision } from '../types.ts'
+import type { HistoryEntry } from '../types.ts'
 
 /** A revision without its document. */
-export type RevisionMeta = Omit<Revision, 'document'>
+export type RevisionMeta = Omit<HistoryEntry, 'document'>
 
 /** Both keep a record far below its size limit. */
 const revisionsPerRecord = 200

@@ -1,9 +1,9 @@
 /** A read-only revision, whose document is loaded on demand. */
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { RevisionMeta } from './history-records.ts'
-import type { Revision } from '../types.ts'
+import type { HistoryEntry } from '../types.ts'
 
-export class StoredRevision implements Revision {
+export class StoredRevision implements HistoryEntry {
   readonly revision: number
   readonly author: string
   readonly from: string

@@ -9,6 +9,7 @@ import { hashKey, hashOfText, parseEntryKey } from './keys.ts'
 import { anyMember, SessionTableWriter } from './table-writer.ts'
 import { allocateSessions } from './table.ts'
 import { SessionUpdates } from './updates.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const until = untilWith({ everyMs: 2 })
 
@@ -301,7 +302,7 @@ test('the leader deletes the entries of a group that no pool names, and keeps th
   node.makeKeeper()
   const { document } = node.state
   const pools = document.pools.map((pool) => ({ ...pool, persistence: { ...pool.persistence, group: 'used' } }))
-  Object.defineProperty(node.state, 'document', { value: { ...document, pools } })
+  Object.defineProperty(node.state, 'active', { value: revisionOf({ ...document, pools }) })
   const entries = ['@used', '@gone'].map((group) => ({
     key: `${group}/source/10.9.9.9`,
     member: `${group}/192.0.2.1`,

@@ -7,7 +7,6 @@ import { persistenceNamesOf } from '../persistence-names.ts'
 import type { SessionKeeper, SessionTableCounters, SessionUpdate } from './keeper.ts'
 import { parseEntryKey } from './keys.ts'
 import { SessionReplication, type SessionReplicationOptions } from './replication.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
 
 export interface ClusterSessionsOptions {
   /** Returns the local session table's manager. Undefined until a pool needs session persistence. */
@@ -107,7 +106,7 @@ export class ClusterSessions {
     // Use the replicated configuration: the local table's may be older than an entry, which would then look orphaned.
     const types = new Map<string, string>()
     const names = persistenceNamesOf(state)
-    for (const { name, persistence } of expandSites(state.document).pools) {
+    for (const { name, persistence } of state.active.expanded.pools) {
       if (persistence !== undefined) types.set(names.get(name) ?? name, persistence.type)
       if (persistence?.group !== undefined) types.set(`@${persistence.group}`, persistence.type)
     }

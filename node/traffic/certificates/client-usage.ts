@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { tlsMessages } from '../../../messages/en/tls.ts'
 import type { Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 
 const clientAuthOid = '1.3.6.1.5.5.7.3.2'
 
@@ -14,7 +14,7 @@ export function lacksClientAuth(chain: string): boolean {
 
 /** Why members would reject `chain` as the certificate `name`. Undefined: they would not, or no pool presents it. */
 export function clientUsageFault(
-  { pools }: Pick<ConfigurationDocument, 'pools'>,
+  { pools }: Pick<ExpandedDocument, 'pools'>,
   name: string,
   chain: string,
 ): Message | undefined {

@@ -7,6 +7,7 @@ import test from 'ava'
 import type { Submission, SubmitResult } from '../../api/core/context.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import type { StoredCertificate, StoredTicketKeys } from '../../state/types.ts'
+import { validateInput } from '../../config/typed.ts'
 import { isExpiryKnown } from './describe.ts'
 import { CertificateFeed, type CertificateState } from './feed.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
@@ -15,6 +16,7 @@ import { servedCertificates } from './served.ts'
 import { dayMs, makeCertificate } from './testing/chain.ts'
 import { rotateEveryMs } from './ticket-keys.ts'
 import { until } from '../../../testing/until.ts'
+import { revisionOf } from '../../config/testing/revisions.ts'
 
 const caKey = (): string =>
   generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
@@ -70,10 +72,10 @@ class World {
     })
   }
 }
-const state = (more: Partial<CertificateState> = {}): CertificateState => ({
+const state = ({ document = {}, ...more } = {}): CertificateState => ({
   certificates: [],
   ticketKeys: undefined,
-  document: { vips: [], listeners: [], pools: [] } as never,
+  active: revisionOf({ vips: [], listeners: [], pools: [], ...document }),
   membership: { voters: [], learners: [] },
   ...more,
 })
@@ -149,6 +151,18 @@ test('the leader creates ticket keys once a listener needs them, and rotates the
   young.nowEpochMs += rotateEveryMs
   young.feed.tick(now, true)
   t.is(young.submitted.length, 1)
+})
+
+test('bug: a site on implicit listeners gets ticket keys and OCSP responses', async (t) => {
+  const world = new World()
+  const sites = [{ name: 'shop', hosts: ['shop.test'], certificate: 'web', servers: ['10.0.0.1:80'] }]
+  const now = state({ document: validateInput({ sites }).document, certificates: [stored('web')] })
+  await world.feed.feed(now)
+  const look = mock.method(OcspAsker.prototype, 'look', () => undefined)
+  world.feed.tick(now, true)
+  look.mock.restore()
+  t.like(world.submitted, [{ kind: 'ticket-keys' }])
+  t.like(look.mock.calls[0].arguments[0], [{ name: 'web' }])
 })
 
 test('a proposal of ticket keys that fails is repeated, but not at once', async (t) => {
@@ -327,7 +341,9 @@ test('a host without a certificate is found after a tick, but not while the clus
     pools: [],
     listeners: [{ name: 'front', protocol: 'https', routes, tls: { certificates: [] } }],
   }
-  const state = { certificates: [], ticketKeys: undefined, document } as unknown as Parameters<typeof feed.tick>[0]
+  const state = { certificates: [], ticketKeys: undefined, active: revisionOf(document) } as unknown as Parameters<
+    typeof feed.tick
+  >[0]
   for (const isPassive of [false, true])
     await until('the hosts are checked', () => {
       feed.tick({ ...state, isPassive }, false)

@@ -8,7 +8,7 @@ import { causeOf, type Message } from '../../../messages/message.ts'
 import type { Membership } from '../../../consensus/core/types.ts'
 import { parseHostPort } from '../../../consensus/transport/address.ts'
 import type { StoredCertificate, StoredTicketKeys, Submission, SubmitResult } from '../../state/types.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { certificateNamesOf, issuedKeyPairsOf } from '../../config/schema/certificate-names.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Budgets } from '../../observe/budget/budget.ts'
@@ -20,17 +20,17 @@ import { ocspFactsOf } from './ocsp.ts'
 import { describeSome, expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
 import type { Sealer } from './seal.ts'
-import { runningDocument } from '../../state/passive.ts'
+import { runningRevision } from '../../state/passive.ts'
 import { UncoveredHosts } from './uncovered.ts'
 import { type ServedCertificates, servedCertificates } from './served.ts'
 import { ticketKeyBytes, ticketKeysDue } from './ticket-keys.ts'
-import { expandSites } from '../../config/expansion/expand.ts'
+import type { Revision } from '../../config/revision/revision.ts'
 
 /** The part of the replicated state that the feed reads. */
 export interface CertificateState {
   readonly certificates: readonly StoredCertificate[]
   readonly ticketKeys: StoredTicketKeys | undefined
-  readonly document: ConfigurationDocument
+  readonly active: Revision
   readonly membership: Membership
   readonly isPassive?: boolean
   replacedCertificate?(name: string): StoredCertificate | undefined
@@ -61,6 +61,11 @@ const describedPerTick = 20
 /** Delay before a failed proposal is retried. */
 const retryMs = 10_000
 
+interface Examined {
+  readonly certificates: readonly StoredCertificate[]
+  readonly document: ExpandedDocument
+}
+
 interface OpenedPair {
   /** Undefined: the key cannot be decrypted. */
   readonly material: KeyPairMaterial | undefined
@@ -73,8 +78,8 @@ export class CertificateFeed {
   served: ServedCertificates = { hosts: new Map(), missingIssuers: new Map() }
   readonly uncovered: UncoveredHosts = new UncoveredHosts()
   /** What `uncovered` was last updated for. `atMs` is Infinity during an update. */
-  #uncoveredOf: (Pick<CertificateState, 'certificates' | 'document'> & { atMs: number }) | undefined
-  #servedOf: Pick<CertificateState, 'certificates' | 'document'> | undefined
+  #uncoveredOf: (Examined & { atMs: number }) | undefined
+  #servedOf: Examined | undefined
   readonly #options: FeedOptions
   readonly #nowEpochMs: () => number
   readonly #nowMs: () => number
@@ -125,7 +130,7 @@ export class CertificateFeed {
   /** Resolves once the proxy has what `state` holds. Costs nothing when it has it already. */
   feed(state: CertificateState): Promise<void> {
     const { certificates, ticketKeys } = state
-    const refreshed = (state.document.listSources ?? []).flatMap(({ authority }) => authority ?? []).join()
+    const refreshed = (state.active.stored.listSources ?? []).flatMap(({ authority }) => authority ?? []).join()
     const fed = this.#fed
     if (fed?.certificates === certificates && fed.ticketKeys === ticketKeys && fed.refreshed === refreshed)
       return this.#feeding
@@ -171,7 +176,7 @@ export class CertificateFeed {
 
   #updateServed(state: CertificateState): void {
     const { certificates } = state
-    const document = expandSites(state.document)
+    const document = state.active.expanded
     if (this.#servedOf?.certificates === certificates && this.#servedOf.document.listeners === document.listeners)
       return
     this.#servedOf = { certificates, document }
@@ -182,7 +187,7 @@ export class CertificateFeed {
   #updateUncovered(state: CertificateState): void {
     const { certificates } = state
     // A passive cluster serves no host, and orders no certificate.
-    const document = state.isPassive === true ? runningDocument(state) : expandSites(state.document)
+    const document = (state.isPassive === true ? runningRevision(state) : state.active).effective
     const last = this.#uncoveredOf
     const isSame = last?.certificates === certificates && last.document.listeners === document.listeners
     if (last !== undefined && (last.atMs === Infinity || (isSame && this.#nowMs() - last.atMs < expiryEveryMs))) return
@@ -246,7 +251,8 @@ export class CertificateFeed {
   }
 
   /** Refreshes the OCSP responses of the certificates that listeners serve. */
-  #askForOcsp({ certificates, document, membership }: CertificateState): void {
+  #askForOcsp({ certificates, active, membership }: CertificateState): void {
+    const document = active.expanded
     this.#asked = this.#nowMs()
     const shown = new Set(document.listeners.flatMap(({ tls }) => tls?.certificates ?? []))
     this.#ocsp.look(
@@ -276,11 +282,11 @@ export class CertificateFeed {
       this.#keysSeen = { generation: keys.generation, atMs: this.#nowMs() }
   }
 
-  async #rotate({ ticketKeys, document }: CertificateState): Promise<void> {
+  async #rotate({ ticketKeys, active }: CertificateState): Promise<void> {
     const { sealer, submit, nodeId, log } = this.#options
     const nowMs = this.#nowMs()
     if (this.#proposing || nowMs < this.#retryAtMs || sealer === undefined) return
-    const needed = document.listeners.some(({ tls }) => tls !== undefined && tls.certificates.length > 0)
+    const needed = active.expanded.listeners.some(({ tls }) => tls !== undefined && tls.certificates.length > 0)
     const seenMs = this.#keysSeen === undefined ? undefined : nowMs - this.#keysSeen.atMs
     if (!ticketKeysDue({ keys: ticketKeys, needed, seenMs: seenMs ?? 0, nowEpochMs: this.#nowEpochMs() })) return
     this.#proposing = true
@@ -305,7 +311,7 @@ export class CertificateFeed {
 
   // — expiry —
 
-  #lookAtExpiry({ certificates, document }: CertificateState): void {
+  #lookAtExpiry({ certificates, active }: CertificateState): void {
     const nowMs = this.#nowMs()
     if (certificates === this.#expiringOf && nowMs - this.#expiringAtMs < expiryEveryMs) return
     const nowEpochMs = this.#nowEpochMs()
@@ -318,7 +324,7 @@ export class CertificateFeed {
     }
     this.#expiringOf = certificates
     this.#expiringAtMs = nowMs
-    this.#expiring = withoutUnusedKeyPairs(expiring(certificates, nowEpochMs), document)
+    this.#expiring = withoutUnusedKeyPairs(expiring(certificates, nowEpochMs), active.expanded)
     const said = new Set<string>()
     for (const one of this.#expiring) {
       // Log once a day, and at once when the state worsens.
@@ -335,7 +341,7 @@ export class CertificateFeed {
 }
 
 /** Authorities always stay, because the identity provider can name one outside the document. */
-function withoutUnusedKeyPairs(found: readonly Expiring[], document: ConfigurationDocument): readonly Expiring[] {
+function withoutUnusedKeyPairs(found: readonly Expiring[], document: ExpandedDocument): readonly Expiring[] {
   if (found.length === 0) return found
   const used = new Set(certificateNamesOf(document).map(({ name }) => name))
   for (const { text } of issuedKeyPairsOf(document)) used.add(text)
@@ -343,7 +349,7 @@ function withoutUnusedKeyPairs(found: readonly Expiring[], document: Configurati
 }
 
 /** The cluster's own addresses and host names. */
-function hostsOf(document: ConfigurationDocument, { voters, learners }: Membership): string[] {
+function hostsOf(document: ExpandedDocument, { voters, learners }: Membership): string[] {
   const places = [...voters, ...learners].flatMap(({ address, apiAddress }) => [address, apiAddress])
   return [
     ...document.vips.map(({ address }) => address),

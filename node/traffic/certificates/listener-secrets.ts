@@ -1,6 +1,6 @@
 /** Opens the secrets in listeners, routes and sites, so that a filter reads them like its other settings. */
 import { randomBytes } from 'node:crypto'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../../config/schema/document.ts'
 import { withSecrets } from '../../config/schema/secrets.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import { openPassword } from './passwords.ts'
@@ -27,7 +27,7 @@ export function listenerSecretOpener(sealer: Sealer | undefined, log: Log, mapSe
     // Every viewer can read the sealed text, so a filter must never use it as a key.
     return clear ?? randomBytes(32).toString('base64url')
   }
-  return (document: ConfigurationDocument): ConfigurationDocument => {
+  return (document: EffectiveDocument): EffectiveDocument => {
     let result = document
     for (const name of filterSections) {
       const sealed = document[name] as object | undefined

@@ -1,6 +1,6 @@
 /** What the findings need to know about the certificates that listeners serve. */
 import { issuedKeyPairsOf } from '../../config/schema/certificate-names.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { Evidence } from '../../observe/findings/finding.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { describe, factsOfChain } from './describe.ts'
@@ -11,7 +11,7 @@ export type ServedCertificates = NonNullable<Evidence['certificates']>
 /** A certificate may stand alone if it is self-signed, issued by a root CA of the store, or obtained by Haechi. */
 export function servedCertificates(
   stored: readonly StoredCertificate[],
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   replaced: (name: string) => StoredCertificate | undefined = () => undefined,
 ): ServedCertificates {
   const served = new Set(

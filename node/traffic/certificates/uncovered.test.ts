@@ -7,6 +7,7 @@ import type { Evidence } from '../../observe/findings/finding.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { makeCertificate, type MakeOptions } from './testing/chain.ts'
 import { orderGraceMs, UncoveredHosts } from './uncovered.ts'
+import { effectiveOf } from '../../config/testing/revisions.ts'
 
 const stored = async (name: string, options: MakeOptions) =>
   ({ name, kind: 'key-pair', chain: (await makeCertificate(name, options)).pem }) as StoredCertificate
@@ -24,7 +25,7 @@ function findingsAt(watch: UncoveredHosts, nowMs: number, routes: object[], more
     acme: { certificates: [{ name: 'ordered', hosts: ['new.test'] }] },
     listeners: [{ name: 'front', protocol: 'https', tls, routes, ...more }],
   }
-  atOnce(watch.update(document as unknown as ConfigurationDocument, certificates, nowMs))
+  atOnce(watch.update(effectiveOf(document as unknown as ConfigurationDocument), certificates, nowMs))
   return [...checkCertificates({ uncoveredHosts: watch.byListener } as Evidence)]
 }
 const route = (host: string, more: object = {}) => ({ name: host, hosts: [host], pool: 'web', ...more })

@@ -1,8 +1,7 @@
 /** Watches for the hosts of TLS listeners that have no valid certificate. */
 import { isIP } from 'node:net'
 import type { Steps } from '../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
+import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { routeHostsCovering, wildcardOf } from '../../config/values/host-patterns.ts'
 import type { UncoveredHost } from '../../observe/findings/finding.ts'
 import type { StoredCertificate } from '../../state/types.ts'
@@ -19,12 +18,12 @@ export class UncoveredHosts {
   #waitingSinceMs = new Map<string, number>();
 
   /** @param nowMs monotonic */
-  *update(document: ConfigurationDocument, certificates: readonly StoredCertificate[], nowMs: number): Steps {
+  *update(document: EffectiveDocument, certificates: readonly StoredCertificate[], nowMs: number): Steps {
     const store = storeOf(certificates)
     const orders = new Map(document.acme?.certificates.map(({ name, hosts }) => [name, hosts]))
     const byListener = new Map<string, UncoveredHost[]>()
     const waiting = new Map<string, number>()
-    for (const listener of effectiveDocument(document).listeners)
+    for (const listener of document.listeners)
       for (const uncovered of yield* uncoveredOn(listener, store, orders)) {
         const key = `${listener.name} ${uncovered.host}`
         if (uncovered.order !== undefined) {

@@ -1,9 +1,8 @@
 /** The effective, expanded document that one node serves. Logs discovery changes, and reports when to expand again. */
 import { networkInterfaces } from 'node:os'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import type { DiscoveryView } from '../../observe/schemas.ts'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { withServerStates } from '../../config/schema/effective.ts'
 import { serverStatesOf } from './server-states.ts'
 import type { DiscoveryResults } from '../../state/discovery.ts'
@@ -30,7 +29,7 @@ const maxLogged = 20
 
 export class ActiveMembers {
   readonly #options: ActiveMembersOptions
-  #configured: ConfigurationDocument | undefined
+  #configured: EffectiveDocument | undefined
   #active: Expansion | undefined
   #hasOverlap = false
   /** Those of `#configured`. */
@@ -49,27 +48,26 @@ export class ActiveMembers {
   }
 
   /** The document to apply now. */
-  update(stored: ConfigurationDocument, results: DiscoveryResults): ConfigurationDocument {
-    const configured = this.#withDeadlines(effectiveDocument(stored))
+  update(effective: EffectiveDocument, results: DiscoveryResults): EffectiveDocument {
+    const configured = this.#withDeadlines(effective)
     const next = this.#expand(configured, results)
     const active = this.#active?.document.pools ?? []
     const overlapping = withOverlap(configured, next, active, this.#options.healthOf)
     this.#hasOverlap = overlapping !== next.document
     const document = this.#hasOverlap ? withServerStates(overlapping, serverStatesOf(configured, results)) : overlapping
-    this.#configured = effectiveDocument(stored)
+    this.#configured = effective
     this.#logChanges(next, this.#active?.sources)
     this.#active = { document, sources: next.sources }
     return document
   }
 
   /** For views: the active expansion, or a preview if this document is not applied yet. */
-  view(stored: ConfigurationDocument, results: DiscoveryResults): Expansion {
-    const configured = effectiveDocument(stored)
+  view(configured: EffectiveDocument, results: DiscoveryResults): Expansion {
     if (configured === this.#configured) return this.#active!
     return this.#expand(applyDeadlines(configured, Date.now()).document, results)
   }
 
-  #withDeadlines(configured: ConfigurationDocument): ConfigurationDocument {
+  #withDeadlines(configured: EffectiveDocument): EffectiveDocument {
     const known = configured === this.#configured ? this.#deadlines : undefined
     if (known !== undefined && Date.now() < known.nextEpochMs) return known.document
     const { document, nextEpochMs } = (this.#deadlines = applyDeadlines(configured, Date.now()))
@@ -80,7 +78,7 @@ export class ActiveMembers {
     return document
   }
 
-  #expand(configured: ConfigurationDocument, results: DiscoveryResults): Expansion {
+  #expand(configured: EffectiveDocument, results: DiscoveryResults): Expansion {
     const own = results.size === 0 ? [] : [...interfaceAddresses(), ...(this.#options.nodeAddresses?.() ?? [])]
     const { document, sources } = expandDocument(configured, results, own)
     return { document: withServerStates(document, serverStatesOf(configured, results)), sources }

@@ -1,11 +1,11 @@
 /** Turns the drains whose `disableAt` has passed into the state `disabled`, or removes a server that was leaving. Pure. */
-import type { ConfigurationDocument, Member, Pool } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Member, Pool } from '../../config/schema/document.ts'
 
 type Stated = Pick<Member, 'state' | 'disableAt' | 'overrides'>
 
 export interface Deadlines {
   /** Parts without a deadline stay the same objects. */
-  readonly document: ConfigurationDocument
+  readonly document: EffectiveDocument
   /** The earliest deadline that has not passed; Infinity: there is none. */
   readonly nextEpochMs: number
 }
@@ -15,7 +15,7 @@ const hasDeadline = ({ disableAt, overrides }: Stated): boolean =>
 const poolHasDeadline = ({ members, discover }: Pool): boolean =>
   members.some(hasDeadline) || discover?.some(hasDeadline) === true
 
-export function applyDeadlines(document: ConfigurationDocument, nowEpochMs: number): Deadlines {
+export function applyDeadlines(document: EffectiveDocument, nowEpochMs: number): Deadlines {
   let nextEpochMs = Infinity
   const apply = <Entry extends Stated>(entry: Entry): Entry => {
     if (!hasDeadline(entry)) return entry
@@ -36,7 +36,7 @@ export function applyDeadlines(document: ConfigurationDocument, nowEpochMs: numb
 }
 
 /** Removes the disabled members that no file declares any more, and their marks. */
-function withoutRetiredServers(document: ConfigurationDocument): ConfigurationDocument {
+function withoutRetiredServers(document: EffectiveDocument): EffectiveDocument {
   let { pools } = document
   const operationalState = document.operationalState?.filter(({ name, declared }) => {
     const [, poolName, memberName] = /^pools\/([^/]+)\/members\/([^/]+)\/state$/.exec(name) ?? []

@@ -4,7 +4,7 @@ import { defaultDns, type Dns } from '../../config/schema/dns.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isHostName } from '../../config/values/host-name.ts'
 import { same } from '../../config/values/same.ts'
-import type { ConfigurationDocument, Member, Pool } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Member, Pool } from '../../config/schema/document.ts'
 import type { Contact, Dependency } from '../../observe/dependencies/dependency.ts'
 import {
   maxDiscoveryUpdates,
@@ -86,7 +86,7 @@ export class DnsWatcher {
   /** The result of its last update. */
   #failing: ReadonlySet<string> = new Set()
   #failureTimer: NodeJS.Timeout | undefined
-  #document: ConfigurationDocument | undefined
+  #document: ExpandedDocument | undefined
   #settings: Dns = defaultDns
   #isPublishing = false
   #publishTimer: NodeJS.Timeout | undefined
@@ -96,7 +96,7 @@ export class DnsWatcher {
   }
 
   /** Follows the names of this document from now on. Undefined: none, because another node resolves them. */
-  watch(document: ConfigurationDocument | undefined): void {
+  watch(document: ExpandedDocument | undefined): void {
     if (document === this.#document) return
     const hasTakenOver = this.#document === undefined
     this.#document = document

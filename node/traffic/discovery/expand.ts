@@ -11,7 +11,7 @@ import { isHostName } from '../../config/values/host-name.ts'
 import { sourceLimits } from '../../config/schema/discovery.ts'
 import {
   documentLimits,
-  type ConfigurationDocument,
+  type EffectiveDocument,
   type ExpandedMember,
   type Member,
   type Pool,
@@ -28,7 +28,7 @@ import { identityOf, membersOfName, membersOfSource } from './members.ts'
 
 export interface Expansion {
   /** Every member has an IP address. Without DNS names and sources it is the configured document itself. */
-  readonly document: ConfigurationDocument
+  readonly document: EffectiveDocument
   /** By pool: the state of each member with a DNS name, then of each source. */
   readonly sources: ReadonlyMap<string, readonly DiscoveryView[]>
 }
@@ -69,7 +69,7 @@ export const maxMembersOf = (pool: Pool): number => (hasSources(pool) ? sourceLi
 
 /** `ownAddresses`: see `loopingMembers`. */
 export function expandDocument(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   results: DiscoveryResults,
   ownAddresses: readonly string[],
 ): Expansion {

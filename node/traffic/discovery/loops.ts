@@ -3,7 +3,7 @@ import { familyOf, kindOf } from '../../config/values/address.ts'
 import { isDiscoveredName } from '../../config/values/host-name.ts'
 import { lastPortOf, transportOf } from '../../config/rules/layer4.ts'
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, ExpandedMember, Listener } from '../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedMember, Listener } from '../../config/schema/document.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
 
 /**
@@ -11,7 +11,7 @@ import { addressesOf } from '../../config/values/listener-address.ts'
  * @param document with all members expanded
  * @param ownAddresses of the nodes: a wildcard listener accepts connections there, as on VIPs and loopback
  */
-export function loopingMembers(document: ConfigurationDocument, ownAddresses: readonly string[]): Set<ExpandedMember> {
+export function loopingMembers(document: EffectiveDocument, ownAddresses: readonly string[]): Set<ExpandedMember> {
   const own = new Set([...ownAddresses, ...document.vips.map(({ address }) => address)])
   const byAddress = new Map<string, Listener[]>()
   for (const listener of document.listeners)

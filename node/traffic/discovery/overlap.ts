@@ -1,11 +1,6 @@
 /** Keeps replaced members in service until their successors have passed or failed their first health checks. Pure. */
 import { configuredNameOf } from '../../config/values/host-name.ts'
-import {
-  documentLimits,
-  type ConfigurationDocument,
-  type ExpandedMember,
-  type Pool,
-} from '../../config/schema/document.ts'
+import { documentLimits, type EffectiveDocument, type ExpandedMember, type Pool } from '../../config/schema/document.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
 import { maxMembersOf, type Expansion } from './expand.ts'
 import { statesOf } from './members.ts'
@@ -19,11 +14,11 @@ export type HealthOf = (pool: string, member: string) => MemberHealth | undefine
  * A member that `configured`, the document behind `next`, drains or disables is not kept.
  */
 export function withOverlap(
-  configured: ConfigurationDocument,
+  configured: EffectiveDocument,
   next: Expansion,
   active: readonly Pool[],
   healthOf: HealthOf,
-): ConfigurationDocument {
+): EffectiveDocument {
   const { document, sources } = next
   if (sources.size === 0) return document
   const before = new Map(active.map(({ name, members }) => [name, members]))

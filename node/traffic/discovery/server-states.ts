@@ -1,7 +1,7 @@
 /** Extends the state of a server that is given by a DNS name to the addresses of that name. Pure. */
 import { serverKey, stricterState, type ServerStates } from '../../config/schema/effective.ts'
 import { dnsKey } from '../../config/rules/dns.ts'
-import type { ConfigurationDocument, Member } from '../../config/schema/document.ts'
+import type { ExpandedDocument, Member } from '../../config/schema/document.ts'
 import { isHostName } from '../../config/values/host-name.ts'
 import type { DiscoveryResults } from '../../state/discovery.ts'
 
@@ -16,7 +16,7 @@ export function addressesOfServer(address: string, results: DiscoveryResults): s
   return [...new Set([key, ...endpoints.map((endpoint) => endpoint.address)])]
 }
 
-export function serverStatesOf({ servers = [] }: ConfigurationDocument, results: DiscoveryResults): ServerStates {
+export function serverStatesOf({ servers = [] }: ExpandedDocument, results: DiscoveryResults): ServerStates {
   const states = new Map<string, Member['state']>()
   for (const { address, state } of servers)
     for (const key of addressesOfServer(address, results)) states.set(key, stricterState(state, states.get(key)))

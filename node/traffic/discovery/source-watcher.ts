@@ -6,7 +6,7 @@ import { causeOf, MessageError, type Message } from '../../../messages/message.t
 import { StatusError } from '../../base/http-client/request.ts'
 import { queryFields, resultKeysOf } from '../../config/rules/discovery.ts'
 import { sourceDefaults, type DiscoverySource } from '../../config/schema/discovery.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { same } from '../../config/values/same.ts'
 import { RefusedStream } from '../../observe/budget/refused-stream.ts'
@@ -81,7 +81,7 @@ export class SourceWatcher {
   /** Starts and stops of sources, in order. */
   readonly #tasks: (() => void)[] = []
   #nextTasks: NodeJS.Immediate | undefined
-  #document: ConfigurationDocument | undefined
+  #document: ExpandedDocument | undefined
   #credentials: Credentials | undefined
   #checkTimer: NodeJS.Timeout | undefined
   #isPublishing = false
@@ -94,7 +94,7 @@ export class SourceWatcher {
   }
 
   /** Runs the sources of this document from now on. Undefined: none, because another node runs them. */
-  watch(document: ConfigurationDocument | undefined): void {
+  watch(document: ExpandedDocument | undefined): void {
     const credentials = this.#options.credentials()
     if (document === this.#document && credentials === this.#credentials) return
     this.#document = document
@@ -164,7 +164,7 @@ export class SourceWatcher {
   /** Binds the implementation to its connection. If that is not possible, the source fails with the reason. */
   #prepare(
     { type, connection: name }: DiscoverySource,
-    { discovery }: ConfigurationDocument,
+    { discovery }: ExpandedDocument,
     credentials: Credentials,
   ): { readonly source: Source<SourceContext>; readonly inputs: unknown } {
     const { sources, registrations } = this.#options

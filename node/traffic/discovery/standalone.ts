@@ -1,6 +1,6 @@
 /** Discovery for `haechi run`: keeps the results in memory, and applies them. */
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../config/schema/document.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import { withUpdates, type DiscoveryResults, type DiscoveryUpdate } from '../../state/discovery.ts'
 import type { ActiveMembers } from './active-members.ts'
@@ -10,9 +10,9 @@ export interface StandaloneDiscoveryOptions {
   readonly log: Log
   readonly members: ActiveMembers
   /** Starts the lookups and sources of a document, which call `publish`. Undefined: stops them. */
-  readonly discover: (document: ConfigurationDocument | undefined) => void
+  readonly discover: (document: EffectiveDocument | undefined) => void
   /** Applies an expanded document after the members have changed. */
-  readonly apply: (document: ConfigurationDocument) => Promise<unknown>
+  readonly apply: (document: EffectiveDocument) => Promise<unknown>
 }
 
 /** Longest wait for the first lookups of a document's names. */
@@ -21,7 +21,7 @@ const firstLookupMs = 5000
 export class StandaloneDiscovery {
   readonly #options: StandaloneDiscoveryOptions
   results: DiscoveryResults = new Map()
-  #configured: ConfigurationDocument | undefined
+  #configured: EffectiveDocument | undefined
   #wanted: ReadonlySet<string> = new Set()
   #onResults: (() => void) | undefined
   #working: Promise<unknown> = Promise.resolve()
@@ -46,7 +46,7 @@ export class StandaloneDiscovery {
   }
 
   /** Waits for the first lookups of new names, then calls `apply` with the expanded document. */
-  configure<T>(document: ConfigurationDocument, apply: (expanded: ConfigurationDocument) => Promise<T>): Promise<T> {
+  configure<T>(document: EffectiveDocument, apply: (expanded: EffectiveDocument) => Promise<T>): Promise<T> {
     return this.#inTurn(async () => {
       this.#wanted = discoveryKeysOf(document)
       this.results = withUpdates(this.results, [], this.#wanted)

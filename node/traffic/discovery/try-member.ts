@@ -6,7 +6,7 @@ import { coded, messageAt } from '../../../messages/message.ts'
 import { dnsKey } from '../../config/rules/dns.ts'
 import { defaultDns } from '../../config/schema/dns.ts'
 import { isHostName } from '../../config/values/host-name.ts'
-import type { ConfigurationDocument, Member, Pool } from '../../config/schema/document.ts'
+import type { EffectiveDocument, Member, Pool } from '../../config/schema/document.ts'
 import type { ProbeResult } from '../health/probes.ts'
 import type { Endpoint } from '../../state/discovery.ts'
 import { allowsOtherFamily, otherEndpoints } from './dns-family.ts'
@@ -16,7 +16,7 @@ import { expandDocument } from './expand.ts'
 /** `document`: the applied one, for its DNS settings. */
 export async function tryResolved(
   dns: DnsLookup,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   pool: Pool,
   member: Member,
   probe: (member: Member) => Promise<ProbeResult>,

@@ -5,7 +5,6 @@ import { createSecureServer } from 'node:http2'
 import type { AddressInfo, Server } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
-import { effectiveDocument } from '../../config/expansion/effective.ts'
 import { parseYaml } from '../../config/yaml/yaml.ts'
 import { TestAuthority } from '../proxy/testing/certificates.ts'
 import type { KeyPairMaterial } from '../proxy/tls/material.ts'
@@ -15,6 +14,7 @@ import { endpointOf, Planner, type CheckCertificates } from './probe/plan.ts'
 import { poolsToCheck } from './probe/udp-pools.ts'
 import { createProbe } from './probes.ts'
 import { EpollProber } from './thread/epoll-prober.ts'
+import { effectiveOf } from '../../config/testing/revisions.ts'
 
 const authority = await TestAuthority.create('ca')
 const trusted = { authorities: [await authority.material()], keyPairs: [] }
@@ -22,7 +22,7 @@ const trusted = { authorities: [await authority.material()], keyPairs: [] }
 function documentOf(yaml: string) {
   const result = parseYaml(yaml)
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
-  return effectiveDocument(result.document)
+  return effectiveOf(result.document)
 }
 
 function checkOf(yaml: string, certificates: CheckCertificates = trusted, hostName?: string) {

@@ -5,7 +5,7 @@
 import { healthMessages } from '../../../messages/en/health.ts'
 import type { Message } from '../../../messages/message.ts'
 import { durationMs } from '../../config/values/duration.ts'
-import type { ConfigurationDocument, HealthCheck, Listener, Pool } from '../../config/schema/document.ts'
+import type { EffectiveDocument, HealthCheck, Listener, Pool } from '../../config/schema/document.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
 import { diffRows } from '../../observe/rows/diff.ts'
 import { MemberMap } from '../../observe/rows/member-map.ts'
@@ -55,7 +55,7 @@ export class Reach {
    * the other nodes have also had time to mark a dead member down.
    */
   look(
-    document: ConfigurationDocument,
+    document: EffectiveDocument,
     own: readonly Verdict[],
     others: readonly (readonly Verdict[])[],
     nowMs: number,
@@ -91,7 +91,7 @@ export class Reach {
   }
 
   #nextDueMs(
-    { pools }: ConfigurationDocument,
+    { pools }: EffectiveDocument,
     own: readonly Verdict[],
     others: readonly (readonly Verdict[])[],
     nowMs: number,

@@ -7,7 +7,7 @@ import { BlockedContext, RoleButton } from '../display/Allowed.tsx'
 import { Confirm } from '../display/Confirm.tsx'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../display/Panel.tsx'
 import { Callout, Status } from '../display/Status.tsx'
-import type { ConfigurationDocument, UserRole } from '../../../node/api/contract/types.ts'
+import type { AnyDocument, ExpandedDocument, UserRole } from '../../../node/api/contract/types.ts'
 import { EditingManaged, useEditing } from './document.tsx'
 import { NameDialog } from './NameDialog.tsx'
 import { useOthers } from './people.ts'
@@ -16,7 +16,7 @@ import { useOrigin } from './SiteMark.tsx'
 import { useRights } from '../api/grants.ts'
 
 type Part = 'pools' | 'listeners' | 'vips'
-type Change = (document: ConfigurationDocument) => ConfigurationDocument
+type Change = (document: AnyDocument) => AnyDocument
 
 export function DraftMark({ path }: { readonly path: string }) {
   const { t } = useTranslation()
@@ -77,7 +77,7 @@ export function WithDocument({
   children,
 }: {
   readonly title: string
-  readonly children: (document: ConfigurationDocument) => ReactNode
+  readonly children: (document: ExpandedDocument) => ReactNode
 }) {
   const { document, failure, retry } = useEditing()
   if (document !== undefined) return children(document)

@@ -2,11 +2,11 @@
 import { Fragment, useMemo } from 'react'
 import { useTranslation } from 'react-i18next'
 import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
-import { expansionOf } from '../../../node/config/expansion/expand.ts'
 import { originOf, sitesOn } from '../../../node/config/expansion/origins.ts'
 import { Hint, InlineLink } from '../display/Text.tsx'
 import { useEditing } from './document.tsx'
 import { policyHref, type SitePolicy } from './model/sites.ts'
+import { revisionOf } from './model/revisions.ts'
 
 const maxLinks = 3
 
@@ -17,7 +17,7 @@ interface Origin {
 }
 
 function originIn(stored: ConfigurationDocument | undefined, object: object | undefined): Origin | undefined {
-  const origin = stored && originOf(expansionOf(stored), object)
+  const origin = stored && originOf(revisionOf(stored).expansion, object)
   return origin && { site: stored.sites![origin.index]!, field: origin.field }
 }
 
@@ -31,7 +31,7 @@ export function useOrigin(): (object: object | undefined) => Origin | undefined 
 export function useSitesOn(name: string): { readonly sites: SitePolicy[]; readonly isImplicit: boolean } {
   const { stored } = useEditing()
   return useMemo(() => {
-    const expansion = stored && expansionOf(stored)
+    const expansion = stored && revisionOf(stored).expansion
     return {
       sites: expansion === undefined ? [] : sitesOn(expansion, { name }).map(({ site }) => site.entry),
       isImplicit: expansion?.implicit.some((listener) => listener.name === name) === true,

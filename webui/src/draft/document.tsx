@@ -7,9 +7,11 @@ import { useDebouncedValue, useDisclosure } from '@mantine/hooks'
 import { useQuery } from '@tanstack/react-query'
 import { useTranslation } from 'react-i18next'
 import type {
+  AnyDocument,
   Change,
-  ConfigView,
   ConfigurationDocument,
+  ConfigView,
+  ExpandedDocument,
   UserRole,
   ValidateResult,
 } from '../../../node/api/contract/types.ts'
@@ -37,12 +39,12 @@ export interface FieldProblem {
 }
 
 /** `field`: edits of one field in quick succession are one step of undo. */
-type Edit = (field: string, change: (document: ConfigurationDocument) => ConfigurationDocument) => void
+type Edit = (field: string, change: (document: AnyDocument) => AnyDocument) => void
 
 export interface Applied {
   readonly revision: number
   /** Expanded. */
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly stored: ConfigView
 }
 
@@ -54,11 +56,11 @@ interface Editing {
   /** Its documents are stored ones. */
   readonly draft: Draft | undefined
   /** Draft or current, expanded; undefined until the configuration has been read. */
-  readonly document: ConfigurationDocument | undefined
+  readonly document: ExpandedDocument | undefined
   /** The same as it is stored. Requests and YAML take this one. */
   readonly stored: ConfigurationDocument | undefined
   /** The draft's base, expanded, and how `document` differs from it. */
-  readonly changes: { readonly base: ConfigurationDocument; readonly list: readonly Difference[] } | undefined
+  readonly changes: { readonly base: ExpandedDocument; readonly list: readonly Difference[] } | undefined
   readonly mayEdit: boolean
   readonly edit: Edit
   /** For a change that also concerns the entries of sites, such as a rename. */
@@ -79,7 +81,7 @@ export const EditingContext = createContext<Editing | undefined>(undefined)
 
 export const readOnly = { mayEdit: false, edit: () => undefined, editStored: () => undefined } as const
 
-type Check = (document: ConfigurationDocument) => FailedCheck[]
+type Check = (document: ExpandedDocument) => FailedCheck[]
 
 /** The checks and their field metadata are not part of the first load. Until they arrive, only the node validates. */
 function useCheck(isNeeded: boolean): Check | undefined {
@@ -105,7 +107,8 @@ export function documentKey(document: ConfigurationDocument): number {
 
 /** Undefined: it needs the expansion, which has not loaded yet. */
 const expanded = (expansion: Expansion | undefined, stored: ConfigurationDocument | undefined) =>
-  stored?.sites === undefined ? stored : expansion?.expandSites(stored)
+  // A document without sites is its own expansion.
+  stored?.sites === undefined ? (stored as ExpandedDocument | undefined) : expansion?.revisionOf(stored).expanded
 
 /** Edits the draft through its expanded form. An edit that no entry can hold is refused with a notice. */
 export const editExpanded =

@@ -1,7 +1,14 @@
 /** What a feature contributes to the console. This is part of the first load, so all large parts are loaders. */
 import type { ComponentType, ReactNode } from 'react'
 import type { Icon } from '@tabler/icons-react'
-import type { ConfigurationDocument, Listener, Pool, RouteTestView } from '../../../node/api/contract/types.ts'
+import type {
+  AnyDocument,
+  ConfigurationDocument,
+  ExpandedDocument,
+  Listener,
+  Pool,
+  RouteTestView,
+} from '../../../node/api/contract/types.ts'
 import type { Labels, Language } from '../words/words.ts'
 
 type Site = NonNullable<ConfigurationDocument['sites']>[number]
@@ -36,11 +43,11 @@ export interface ConsoleFeature {
   /** For each of its top-level sections of the document, the page that edits it. */
   readonly places?: Readonly<Record<string, string>>
   /** Its fields that name a pool or a listener. A rename updates them, and a pool that they name cannot be removed. */
-  readonly references?: { readonly [List in 'pools' | 'listeners']?: (document: ConfigurationDocument) => Reference[] }
+  readonly references?: { readonly [List in 'pools' | 'listeners']?: (document: AnyDocument) => Reference[] }
   /** Its form that publishes a site, with a query. The Overview and the setup link to it as `nav.publish`. */
   readonly publishHref?: string
   /** Certificates that it will put into the store. A listener can select them before they exist. */
-  readonly certificateNames?: (document: ConfigurationDocument) => readonly string[]
+  readonly certificateNames?: (document: ExpandedDocument) => readonly string[]
 }
 
 /** It gets the stored document, without the listeners, routes and pools of sites. */
@@ -105,8 +112,8 @@ export interface Reference {
 /** The parts of the core's pages that features fill, in the alphabetical order of the features. */
 export interface Slots {
   /** On the Listeners page, above and below the shared filter settings. */
-  readonly filterResources: ComponentType<{ readonly document: ConfigurationDocument }>
-  readonly listeners: ComponentType<{ readonly document: ConfigurationDocument }>
+  readonly filterResources: ComponentType<{ readonly document: ExpandedDocument }>
+  readonly listeners: ComponentType<{ readonly document: ExpandedDocument }>
   /** Below the edge filters of a listener, a route, a site or a site's path. */
   readonly afterFilters: ComponentType<FilterOwner>
   /** Above the route tester's result. */

@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button } from '@mantine/core'
-import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
+import type { ExpandedDocument } from '../../../node/api/contract/types.ts'
 import { Panel } from '../display/Panel.tsx'
 import { Form } from '../display/Form.tsx'
 import { useEditing } from '../draft/document.tsx'
@@ -10,7 +10,7 @@ import type { Plan } from './plan.ts'
 
 /** The props of every step. */
 export interface StepProps {
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly plan: Plan
   /** Updates the plan. Setting `step` navigates to that step. */
   readonly go: (change: Partial<Plan>) => void

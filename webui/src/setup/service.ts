@@ -1,5 +1,5 @@
 /** The service that the setup builds in the draft: a VIP, a pool and a listener. Pure functions of the document. */
-import type { ConfigurationDocument, HealthCheck, Listener, Pool } from '../../../node/api/contract/types.ts'
+import type { AnyDocument, ExpandedDocument, HealthCheck, Listener, Pool } from '../../../node/api/contract/types.ts'
 import { derivedName, listenersOf } from '../../../node/config/templates/build.ts'
 import { templates, type Template, type TemplateId } from '../../../node/config/templates/catalog.ts'
 import { withDefaults } from '../draft/model/metadata.ts'
@@ -24,7 +24,7 @@ import {
 } from '../draft/model/operations.ts'
 import { vipNamesOf, wildcardOf, withPlaces } from '../../../node/config/values/listener-address.ts'
 
-type Change = (document: ConfigurationDocument) => ConfigurationDocument
+type Change = (document: AnyDocument) => AnyDocument
 
 export interface Service {
   /** The name of its pool and its listener. */
@@ -39,13 +39,13 @@ export interface Service {
 
 export const templateOf = ({ template = 'web' }: Service): Template => templates[template]
 
-export const poolOf = (document: ConfigurationDocument, { name }: Service): Pool | undefined =>
+export const poolOf = (document: AnyDocument, { name }: Service): Pool | undefined =>
   document.pools.find((pool) => pool.name === name)
-export const listenerOf = (document: ConfigurationDocument, { name }: Service): Listener | undefined =>
+export const listenerOf = (document: ExpandedDocument, { name }: Service): Listener | undefined =>
   document.listeners.find((listener) => listener.name === name)
 
 /** A name that neither a pool nor a listener has. */
-export const freeServiceName = ({ pools, listeners }: ConfigurationDocument, wanted = 'web'): string =>
+export const freeServiceName = ({ pools, listeners }: ExpandedDocument, wanted = 'web'): string =>
   freeName(wanted, [...pools, ...listeners])
 
 /** Parses an address with an optional prefix length, such as `10.0.0.100/24`; undefined if it is invalid. */
@@ -197,7 +197,7 @@ const overlap = (wanted: Ports, other: Ports): boolean =>
  * The other listener that uses the port at this address. A wildcard listener uses it at every address. A conflict of a
  * template's fixed range is left to the review, because no other port would resolve it.
  */
-export function portOwner({ listeners }: ConfigurationDocument, service: Service, port: number): Listener | undefined {
+export function portOwner({ listeners }: ExpandedDocument, service: Service, port: number): Listener | undefined {
   const wanted = listenersOf(templateOf(service), service.name, port).filter((one) => one.port === port)
   return listeners
     .filter((listener) => !belongsTo(service, listener) && wanted.some((one) => overlap(one, listener)))
@@ -205,7 +205,7 @@ export function portOwner({ listeners }: ConfigurationDocument, service: Service
 }
 
 /** `usual`, or the first one after it that is free. */
-export function freePort(document: ConfigurationDocument, service: Service, usual: number): number {
+export function freePort(document: ExpandedDocument, service: Service, usual: number): number {
   let port = usual
   while (port < 65_535 && portOwner(document, service, port) !== undefined) port++
   return port

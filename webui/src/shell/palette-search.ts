@@ -1,8 +1,8 @@
 /** What the command palette finds for a query, and in which order. Pure. */
 import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
-import { expansionOf } from '../../../node/config/expansion/expand.ts'
 import { originOf } from '../../../node/config/expansion/origins.ts'
 import { defaultPageSize } from '../display/paging.ts'
+import { revisionOf } from '../draft/model/revisions.ts'
 
 export type ObjectKind = 'vip' | 'listener' | 'route' | 'pool' | 'member' | 'certificate' | 'node'
 export type Command = 'setup' | 'certificate' | 'handover' | 'light' | 'dark' | 'language' | 'signOut'
@@ -71,7 +71,7 @@ export function linkToRow(href: string, name: string, count: number): string {
 
 /** The named objects of a document and its sites. A site's pool is found by the site's hosts too. Routes and members link to the page that edits them. */
 export function objectsOf(stored: ConfigurationDocument): FoundObject[] {
-  const expansion = expansionOf(stored)
+  const { expansion } = revisionOf(stored)
   const { vips, listeners, pools } = expansion.document
   const hostsOf = (pool: object): string =>
     stored.sites?.[originOf(expansion, pool)?.index ?? -1]?.hosts.join(' ') ?? ''

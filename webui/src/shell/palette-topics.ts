@@ -1,5 +1,5 @@
 /** The settings and tools that Ctrl+K finds inside pages. Features declare their own. */
-import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
+import type { ExpandedDocument } from '../../../node/api/contract/types.ts'
 import type { Topic } from '../features/feature.ts'
 import { features } from '../features/installed.ts'
 import { search, type Searchable } from './palette-search.ts'
@@ -98,7 +98,7 @@ export const topics = (): Topic[] => [...features.flatMap((feature) => feature.t
 const ownersShown = 2
 
 /** The names of the objects whose page has the topic. */
-function ownersOf(placeholder: string, { listeners, pools }: ConfigurationDocument): string[] {
+function ownersOf(placeholder: string, { listeners, pools }: ExpandedDocument): string[] {
   if (placeholder === 'site') {
     const routes = listeners.flatMap((listener) => (listener.protocol.startsWith('http') ? listener.routes : []))
     return [...new Set(routes.flatMap(({ hosts }) => hosts))]
@@ -117,7 +117,7 @@ function ownersOf(placeholder: string, { listeners, pools }: ConfigurationDocume
 export function topicsFor(
   query: string,
   language: string,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   location: string,
 ): (Searchable & { readonly href: string })[] {
   const words: string[] = query.toLowerCase().match(/\S+/g) ?? []

@@ -2,7 +2,7 @@
  * The configuration as a graph (VIP → listener → route → pool → member), and its filters. A listener on its own address
  * has no predecessor; one without routes leads straight to its pool. Pure.
  */
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Listener, Pool, Route } from '../../../node/api/contract/types.ts'
 import { vipNamesOf } from '../../../node/config/values/listener-address.ts'
 
 export const kinds = ['vip', 'listener', 'route', 'pool', 'member'] as const
@@ -47,7 +47,7 @@ export interface Graph {
 const membersApart = 8
 
 /** `whole`: pool whose members are all drawn. */
-export function graphOf(document: ConfigurationDocument, whole = ''): Graph {
+export function graphOf(document: ExpandedDocument, whole = ''): Graph {
   const parts: Part[] = document.vips.map(({ name }) => ({
     id: `vip/${name}`,
     kind: 'vip',

@@ -23,7 +23,6 @@ import { Replica } from '../../../../node/child/replica.ts'
 import type { Reports } from '../../../../node/child/reports.ts'
 import { ServeAloneRequests } from '../../../../node/child/serve-alone.ts'
 import { initNode } from '../../../../node/cli/commands/cluster/init.ts'
-import { effectiveDocument } from '../../../../node/config/expansion/effective.ts'
 import type { CookieJar } from '../../../../node/features/login/testing/cookie-jar.ts'
 import type { FindingView } from '../../../../node/observe/finding-schemas.ts'
 import { History } from '../../../../node/observe/history/history.ts'
@@ -33,7 +32,7 @@ import type { NodeReport } from '../../../../node/observe/report.ts'
 import { BudgetService } from '../../../../node/services/budget/service.ts'
 import { encodeCommand } from '../../../../node/state/encoding/command.ts'
 import { commandLevel } from '../../../../node/state/level.ts'
-import { runningDocument } from '../../../../node/state/passive.ts'
+import { runningRevision } from '../../../../node/state/passive.ts'
 import type { Command, Submission } from '../../../../node/state/types.ts'
 import { HttpClient } from '../../../../node/traffic/proxy/http1/client.ts'
 import { FakeConnection, FakeProxy } from '../../../../node/traffic/proxy/testing/fake-transport.ts'
@@ -115,7 +114,7 @@ export class Node {
     }))
     const reconciler = {
       get expansion() {
-        return plane.members.view(runningDocument(replica.state), replica.state.discovery)
+        return plane.members.view(runningRevision(replica.state).effective, replica.state.discovery)
       },
     }
     const monitoring = (this.monitoring = new Monitoring({ ...parts, reconciler, plane, history }))
@@ -156,17 +155,17 @@ export class Node {
 
   #refreshMembers(): void {
     const { state } = this.replica
-    this.plane.members.update(runningDocument(state), state.discovery)
+    this.plane.members.update(runningRevision(state).effective, state.discovery)
   }
 
   async #reconcile(): Promise<void> {
     const { plane, replica } = this
     const { services } = plane
     await plane.certificates.feed(replica.state)
-    const running = runningDocument(replica.state)
+    const running = runningRevision(replica.state).effective
     if (running !== this.#applied) {
       this.#applied = running
-      const document = plane.members.update(effectiveDocument(running), replica.state.discovery)
+      const document = plane.members.update(running, replica.state.discovery)
       atOnce(services.prepare(document))
       services.configure(document)
       plane.discover(this.heart.isLeader ? running : undefined)

@@ -37,7 +37,9 @@ export function accessLogRoutes(app: FastifyInstance, { context }: RouteOptions)
       if (cursor === undefined) return invalid('cursor', apiMessages.expectedLogCursor())
       const stdoutListeners = context
         .state()
-        .document.listeners.filter(({ accessLog }) => accessLog?.destination === 'stdout' && accessLog.format !== 'off')
+        .active.expanded.listeners.filter(
+          ({ accessLog }) => accessLog?.destination === 'stdout' && accessLog.format !== 'off',
+        )
         .map(({ name }) => name)
         .filter((name) => name === (filter.listener ?? name))
       return { ...(await accessSearch.search({ filter, limit, cursor })), stdoutListeners }

@@ -17,7 +17,6 @@ import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { DrillBody, DrillPageQuery, DrillParameter, DrillStarted } from '../../contract/schemas/cluster.ts'
 import { DrillsView, SignedDrillReport } from '../../../operations/drills/schemas.ts'
 import type { DrillsView as DrillsViewType } from '../../contract/types.ts'
-import { effectiveDocument } from '../../../config/expansion/effective.ts'
 
 export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
   const routes = routesOf(app, 'drills')
@@ -39,7 +38,7 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
       const [now, overview] = [running(), context.overview(false)]
       return {
         drills: drillKinds.map((drill) => {
-          const planned = planDrill(overview, drill, now !== undefined, effectiveDocument(context.state().document))
+          const planned = planDrill(overview, drill, now !== undefined, context.state().active.effective)
           return {
             drill,
             ...drills[drill],
@@ -79,7 +78,7 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
         context.overview(false),
         drill,
         running() !== undefined,
-        effectiveDocument(context.state().document),
+        context.state().active.effective,
       )
       if (!planned.ok) return problem(reply, 'drill-refused', sentences(messagesAt(planned, 'obstacles')))
       const { plan } = planned

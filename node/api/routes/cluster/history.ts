@@ -10,7 +10,6 @@ import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { HistoryQuery } from '../../contract/schemas/monitoring.ts'
 import { HistoryView } from '../../../observe/schemas.ts'
 import type { HistoryView as View } from '../../contract/types.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 const minRangeMs = 10_000
 /** The most concurrent reads. A range of 30 days reads 1.3 MiB. */
@@ -70,7 +69,7 @@ export function historyRoutes(app: FastifyInstance, { context }: RouteOptions): 
   function isConfigured(series: string): boolean {
     const [kind, name] = series.split('/')
     if (name === undefined) return true
-    const { listeners, pools } = expandSites(context.state().document)
+    const { listeners, pools } = context.state().active.expanded
     return (kind === 'listener' ? listeners : pools).some((part) => part.name === name)
   }
 }

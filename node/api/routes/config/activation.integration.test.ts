@@ -7,7 +7,7 @@ import { Scheduler } from '../../../changes/scheduler.ts'
 import { sealBackup } from '../../../operations/backup/envelope.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
-import { runningDocument } from '../../../state/passive.ts'
+import { runningRevision } from '../../../state/passive.ts'
 import { call, pool, test } from '../../testing/api.ts'
 import { planMode } from './activation.ts'
 
@@ -40,7 +40,7 @@ test('a restore beside its original runs nothing until it is activated, also aft
     mode: { passive: true },
   })
   t.is(state.appliedIndex, index + 1, 'one entry has both the document and the mode')
-  t.deepEqual(runningDocument(ClusterState.restore(state.snapshot())), {
+  t.deepEqual(runningRevision(ClusterState.restore(state.snapshot())).effective, {
     haechi: 1,
     vips: [],
     pools: [],
@@ -68,7 +68,7 @@ test('a restore beside its original runs nothing until it is activated, also aft
   t.like(await post('/activate'), { code: 'vip-in-use' })
   t.deepEqual(await post('/activate?force=true'), { revision: 3, applied: true })
   t.deepEqual(await post('/activate'), { revision: 3, applied: false })
-  t.is(runningDocument(state), state.document)
+  t.is(runningRevision(state).effective, state.document)
   t.is(node.alarmsOf().view().destinations.length, 1)
   t.like(state.audit(undefined, 1), [{ action: 'cluster.activate', actor: { name: 'anna' } }])
   await scheduler.tick(dueEpochMs)

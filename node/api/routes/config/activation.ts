@@ -24,9 +24,9 @@ export function activationRoutes(app: FastifyInstance, { context }: RouteOptions
       response: { 200: ActivationView },
     },
     async (request, reply) => {
-      const { isPassive, document, revision } = context.state()
+      const { isPassive, active, revision } = context.state()
       if (!isPassive) return { revision, applied: false }
-      const inUse = request.query.force === true ? [] : await context.vipsInUse(document)
+      const inUse = request.query.force === true ? [] : await context.vipsInUse(active.expanded)
       const [refusal] = naming(restoreMessages.stillInUse, inUse)
       if (refusal !== undefined) return problem(reply, 'vip-in-use', refusal)
       const outcome = await submitAsCaller(reply, context, { kind: 'activate' })
@@ -62,7 +62,7 @@ export async function planMode(
   if (!wantsPassive && (isOriginal || (await holdsAny(document, context)))) return {}
   const [cause] = wantsPassive
     ? [restoreMessages.passiveRequested()]
-    : naming(restoreMessages.inUse, await context.vipsInUse(document))
+    : naming(restoreMessages.inUse, await context.vipsInUse(state.active.next(document).expanded))
   if (cause === undefined) return mode(false, restoreMessages.becomesActive())
   // A node of this cluster may have taken over during the probe, and responded.
   if (!wantsPassive && (await holdsAny(document, context))) return {}

@@ -33,7 +33,6 @@ import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 import { planAdditions } from './restore-additions.ts'
 import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
 import { planMode } from './activation.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 /** Room for the largest document, all compressed certificates and all uploaded files, in base64. */
 const maxRestoreBytes = 96 * 1024 * 1024
@@ -146,7 +145,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   if (read === undefined) return reply
   const { header } = read
   const saved = users ? read.content : { ...read.content, users: [], grants: [], provider: null }
-  const stored = await inSlices(checkSteps(migrate(saved.document), state.document))
+  const stored = await inSlices(checkSteps(migrate(saved.document), state.active))
   if (!stored.ok) return invalid(reply, stored.problems)
   const backup = { header, content: saved, document: stored.document }
   const { content, removed, hazards, unknownAt } = withoutRemoved(backup, state, undelete)
@@ -174,7 +173,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     files: { list: [...state.files.list, ...newFiles] },
   }
   const caller = { ...replacingCallerOf(request), revision: expected }
-  const isEmpty = expandSites(state.document).listeners.length + state.document.vips.length === 0
+  const isEmpty = state.active.expanded.listeners.length + state.document.vips.length === 0
   const isRecovery = isEmpty && header.clusterId !== state.clusterId && hazards.length === 0
   const change = await planChange(context, {
     ...caller,
@@ -185,8 +184,8 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     returnsEarlier: !isRecovery,
     isRecovery,
   })
-  if (!('document' in change)) return refuseChange(reply, context, expected, change)
-  const { document } = change
+  if (!('next' in change)) return refuseChange(reply, context, expected, change)
+  const document = change.next.stored
   const { refusal, ...planned } = await planMode(
     { clusterId: header.clusterId, document, wantsPassive: passive },
     context,
@@ -223,8 +222,8 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const common = { comment, ...coded('summary', summary) } as const
   const batches = batchesOf(certificates, Buffer.byteLength(JSON.stringify([document, additions.fields])))
   for (const batch of batches) {
-    const unchanged = checkChange(context, { ...caller, source: 'stored', document: change.active })
-    if (!('document' in unchanged)) return refuseChange(reply, context, expected, unchanged)
+    const unchanged = checkChange(context, { ...caller, source: 'stored', document: change.active.stored })
+    if (!('next' in unchanged)) return refuseChange(reply, context, expected, unchanged)
     const only = { certificates: batch, users: [], secondFactors: [], provider: null }
     const added = await commitAsCaller(reply, context, unchanged, { kind: 'restore', ...common, ...only })
     if (added === undefined) return reply

@@ -52,7 +52,6 @@ import { hasRole } from '../../../changes/authorization/principal.ts'
 import { certificateHazards } from '../../../changes/uploads/hazards.ts'
 import { acceptedEffects } from '../../core/hard-effects.ts'
 import { clientUsageFault } from '../../../traffic/certificates/client-usage.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { certificateUses } from '../../../config/expansion/certificate-uses.ts'
 
 const importOcspMessages = disk.lazy(() => import('../../../traffic/certificates/ocsp-messages.ts'))
@@ -310,10 +309,10 @@ async function assess(
   context: NodeContext,
   isRollback = false,
 ): Promise<Said | undefined> {
-  const { document, provider } = context.state()
+  const { active, provider } = context.state()
   const next = { ...content, index: 0, atEpochMs: 0 }
   const { hazards, hosts } = await certificateHazards(
-    document,
+    active,
     (name) => (name === next.name ? next : undefined),
     context,
     providerUses(provider),
@@ -323,7 +322,7 @@ async function assess(
   if (effects === undefined) return undefined
   const unfit =
     next.kind === 'key-pair' && effects.length === 0
-      ? clientUsageFault(expandSites(document), next.name, next.chain)
+      ? clientUsageFault(active.expanded, next.name, next.chain)
       : undefined
   return {
     ...codedList('warnings', unfit === undefined ? warnings : [...warnings, unfit]),
@@ -549,11 +548,11 @@ function summaryOf(content: CertificateContent): Message {
 
 /** The fields that name each certificate: in the document, and the identity provider's `/provider/authority`. */
 function usersOf({
-  document,
+  active,
   provider,
-}: Pick<ClusterState, 'document' | 'provider'>): ReadonlyMap<string, readonly string[]> {
+}: Pick<ClusterState, 'active' | 'provider'>): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>()
-  for (const { field, name } of [...certificateUses(document), ...providerUses(provider)])
+  for (const { field, name } of [...certificateUses(active.expansion), ...providerUses(provider)])
     users.getOrInsert(name, []).push(field)
   return users
 }
@@ -583,7 +582,7 @@ export function mayReplace(request: FastifyRequest, reply: FastifyReply, name: s
   }
   const field = trustingField(name, context.state())
   const principal = identityOfRequest(request)
-  const dependent = administratorCertificates(context.state().document).get(name)
+  const dependent = administratorCertificates(context.state().active.expanded).get(name)
   if (field === undefined && dependent !== undefined && !hasRole(principal, 'administrator')) {
     const cause = apiMessages.administratorReference({ name, field: dependent })
     problem(reply, 'forbidden', apiMessages.unchanged({ cause }))

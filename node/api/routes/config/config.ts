@@ -15,7 +15,7 @@ import { documentLimits, type ConfigurationDocument, type Problem } from '../../
 import { watchOfRequest } from './watch-request.ts'
 import { addedWarnings, storedWarnings } from './warnings.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
-import type { Revision } from '../../../state/types.ts'
+import type { HistoryEntry } from '../../../state/types.ts'
 import {
   conflict,
   loadBase,
@@ -69,7 +69,7 @@ import { refuseEffects } from '../../core/hard-effects.ts'
 import { writersMessages } from '../../../../messages/en/writers.ts'
 import { pathList } from '../../../changes/effects/managed-objects.ts'
 import { planChange, type ChangePlan, type ChangeRequest, type Harmful, type Refusal } from '../../../changes/plan.ts'
-import { hashesFor, isViewer, visibleTo } from '../../core/masking.ts'
+import { hashesFor, isViewer, visibleRevision, visibleTo } from '../../core/masking.ts'
 import { editBy, intentOf } from '../../core/intent.ts'
 
 /** The size limit of a document in a request. */
@@ -120,12 +120,12 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
       grant: changeRights,
       summary: 'Replace the configuration (JSON or YAML)',
       description:
-        'If-Match or Haechi-Base-Revision, with the revision that you have read, is required. An identical document makes no new revision.',
+        'If-Match or Haechi-Base-HistoryEntry, with the revision that you have read, is required. An identical document makes no new revision.',
       consumes: bodyTypes,
       body: documentInput,
     },
     async (request, reply, expected) => {
-      const read = await readDocument(request.body, state().document)
+      const read = await readDocument(request.body, state().active)
       if (!read.ok) return invalid(reply, read.problems)
       return (
         refuseGuess(reply, options.context, read.document) ??
@@ -150,7 +150,7 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
     },
     async (request, reply, expected) => {
       const prune = (request.query.prune ?? '').split(',').filter((pattern) => pattern !== '')
-      const read = await readPart(request.body, visibleTo(request, state().document), prune)
+      const read = await readPart(request.body, visibleRevision(request, state().active), prune)
       if (!read.ok) return invalid(reply, read.problems)
       return (
         refuseGuess(reply, options.context, read.document) ??
@@ -266,7 +266,7 @@ function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
         returnsEarlier: true,
       } as const
       const plan = await planChange(context, { ...draft, ...replacingCallerOf(request) })
-      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
+      if (!('next' in plan)) return refuseChange(reply, context, expected, plan)
       if (request.query.dryRun === true) return planned(reply, plan)
       if (plan.changes.length === 0 && state().loadFailure === undefined) return unchanged(reply, plan.revision)
       const outcome = await commitAsCaller(reply, context, plan, { kind: 'config-rollback', toRevision, comment })
@@ -341,7 +341,7 @@ export async function applyDocument(
     ...known,
     ...callerOf(request),
   })
-  if ('document' in plan) return applyPlan(reply, context, plan, comment)
+  if ('next' in plan) return applyPlan(reply, context, plan, comment)
   if ('problems' in plan && isBody) return invalid(reply, withLines(request.body, plan.problems))
   return refuseChange(reply, context, expected, plan)
 }
@@ -403,10 +403,10 @@ function applied(
 
 /** Responds to a dry run. */
 async function planned(reply: FastifyReply, change: ChangePlan): Promise<FastifyReply> {
-  const { revision, active, document, changes } = change
+  const { revision, active, next, changes } = change
   const plan = await renderPlan(
-    visibleTo(reply.request, active),
-    visibleTo(reply.request, document),
+    visibleTo(reply.request, active.stored),
+    visibleTo(reply.request, next.stored),
     `revision ${revision}`,
     'new',
   )
@@ -448,7 +448,7 @@ function noRevision(reply: FastifyReply, revision: number): FastifyReply {
 async function sendRevision(
   request: FastifyRequest,
   reply: FastifyReply,
-  revision: Revision,
+  revision: HistoryEntry,
   context: NodeContext,
 ): Promise<FastifyReply> {
   const etag = `"${revision.revision}"`
@@ -461,8 +461,9 @@ async function sendRevision(
   const { document, author, atEpochMs, comment } = revision
   const hash = hashesFor(request, context.directory)(revision.hash)
   const view: Omit<ConfigViewType, 'document'> = { revision: revision.revision, hash, author, atEpochMs, comment }
-  await prepareChecks(document)
-  const warnings = storedWarnings(document, identityOfRequest(request), context)
+  const loaded = context.state().active.next(document)
+  await prepareChecks(loaded)
+  const warnings = storedWarnings(loaded, identityOfRequest(request), context)
   const head = JSON.stringify(warnings.length === 0 ? view : { ...view, warnings }).slice(0, -1)
   // The texts of the document's parts are cached.
   return reply
@@ -499,7 +500,7 @@ class DiffCache {
 class SummaryCache {
   readonly #cache = new BoundedMap<string, RevisionSummaryType>(maxSummaries)
 
-  async of(revision: Revision, state: ClusterState): Promise<RevisionSummaryType> {
+  async of(revision: HistoryEntry, state: ClusterState): Promise<RevisionSummaryType> {
     const key = `${revision.revision} ${revision.hash}`
     const known = this.#cache.get(key)
     if (known !== undefined) return known

@@ -7,7 +7,6 @@ import { MemberSetupBody, MemberSetupView } from '../../contract/schemas/member-
 import { readDocument } from '../../core/document.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { maxDocumentBytes } from './config.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 export function memberSetupRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
@@ -22,11 +21,11 @@ export function memberSetupRoutes(app: FastifyInstance, { context }: RouteOption
       response: { 200: MemberSetupView },
     },
     async ({ body }, reply): Promise<MemberSetupView | FastifyReply> => {
-      const given =
-        body.document === undefined ? undefined : await readDocument(body.document, context.state().document)
+      const { active } = context.state()
+      const given = body.document === undefined ? undefined : await readDocument(body.document, active)
       if (given?.ok === false)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
-      const document = expandSites((given ?? context.state()).document)
+      const document = (given === undefined ? active : active.next(given.document)).expanded
       const listener = document.listeners.find(({ name }) => name === body.listener)
       if (listener === undefined)
         return problem(reply, 'not-found', apiMessages.noListener({ name: JSON.stringify(body.listener) }))

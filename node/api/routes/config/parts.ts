@@ -10,7 +10,7 @@ import { fieldProblem } from '../../contract/coded.ts'
 import { readDocument } from '../../core/document.ts'
 import { applyDocument, invalid, maxDocumentBytes, changeRoutesOf } from './config.ts'
 import { refuseGuess } from './guesses.ts'
-import { visibleTo } from '../../core/masking.ts'
+import { visibleRevision, visibleTo } from '../../core/masking.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import {
@@ -33,7 +33,6 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { baseOf } from '../../core/change.ts'
 import { catchUp } from '../../core/quorum-gate.ts'
 import { intentOf } from '../../core/intent.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { storedPointer } from '../../../config/expansion/origins.ts'
 import { actionOfList } from '../../../config/access-list-file.ts'
 import { withVip } from '../../../config/change/add-vip.ts'
@@ -104,8 +103,8 @@ function addShortcuts(app: FastifyInstance, options: RouteOptions): void {
       response: { 200: AccessListUse },
     },
     ({ params: { name } }): AccessListUse => {
-      const { revision, document } = context.state()
-      const usedTo = actionOfList(expandSites(document), name)
+      const { revision, active } = context.state()
+      const usedTo = actionOfList(active.expanded, name)
       return { revision, ...(usedTo && { usedTo }) }
     },
   )
@@ -120,8 +119,8 @@ function addShortcuts(app: FastifyInstance, options: RouteOptions): void {
     },
     async ({ query }, reply): Promise<ListenerSummaries | FastifyReply> => {
       if (!(await catchUp(reply, context, query))) return reply
-      const { revision, document } = context.state()
-      return { revision, listeners: listenerSummaries(expandSites(document), query.host) }
+      const { revision, active } = context.state()
+      return { revision, listeners: listenerSummaries(active.expanded, query.host) }
     },
   )
 
@@ -129,8 +128,8 @@ function addShortcuts(app: FastifyInstance, options: RouteOptions): void {
     '/vips',
     { summary: 'Make an address a VIP, and move the listeners on that address to it', body: NewVipBody },
     async (request, reply, expected) => {
-      const { document } = context.state()
-      const read = await readDocument({ ...document, ...withVip(document, request.body) }, document)
+      const { active, document } = context.state()
+      const read = await readDocument({ ...document, ...withVip(document, request.body) }, active)
       return read.ok ? applyDocument(request, reply, options, expected, read.document) : invalid(reply, read.problems)
     },
   )
@@ -162,7 +161,7 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
   const state = () => context.state()
   const partsNow = (): readonly { readonly name: string; readonly managedBy?: string }[] => state().document[kind] ?? []
   const shownParts = (): readonly { readonly name: string }[] =>
-    kind === 'sites' ? partsNow() : (expandSites(state().document)[kind] ?? [])
+    kind === 'sites' ? partsNow() : (state().active.expanded[kind] ?? [])
   const tagged = (reply: FastifyReply) => reply.header('etag', `"${state().revision}"`)
   const missing = (reply: FastifyReply, name: string) =>
     problem(reply, 'not-found', apiMessages.noObject({ kind: noun, name }))
@@ -214,9 +213,9 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
         return invalid(reply, [fieldProblem(`/${kind}/${index}/name`, apiMessages.nameMismatch({ name }))])
       }
       // What a site has added to the object is known only for the revision that the client has read.
-      const read = visibleTo(request, baseOf(request)?.document ?? state().document)
+      const read = visibleRevision(request, state().active.next(baseOf(request)?.document ?? state().document))
       if (isExpandedPart(read, kind, { ...value, name })) {
-        const next = await readExpandedPart(read, kind, { ...value, name }, state().document)
+        const next = await readExpandedPart(read, kind, { ...value, name }, state().active)
         if (!next.ok) return invalid(reply, next.problems)
         return (
           refuseGuess(reply, context, next.document) ??
@@ -226,7 +225,7 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
         )
       }
       const typed = { ...visible, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
-      const changed = await readDocument(typed, state().document)
+      const changed = await readDocument(typed, state().active)
       if (!changed.ok) return invalid(reply, changed.problems)
       const known = { intent: intentOf(request, context, changed) }
       const base = request.headers['haechi-intent'] === 'edit' ? baseOf(request) : undefined
@@ -247,14 +246,14 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
       const at = partsNow().findIndex((part) => part.name === name)
       const derived = at < 0 ? shownParts().findIndex((part) => part.name === name) : -1
       if (derived >= 0) {
-        const field = storedPointer(state().document, `/${kind}/${derived}`)
+        const field = storedPointer(state().active.expansion, `/${kind}/${derived}`)
         return problem(reply, 'in-use', apiMessages.inUse({ kind: noun, name, field }))
       }
       if (at < 0) return missing(reply, name)
       const owner = partsNow()[at]!.managedBy
       if (owner !== undefined)
         return invalid(reply, [fieldProblem(`/${kind}/${at}`, changesMessages.readOnly({ name, owner }))])
-      const changed = await readDocument({ ...state().document, [kind]: partsNow().toSpliced(at, 1) }, state().document)
+      const changed = await readDocument({ ...state().document, [kind]: partsNow().toSpliced(at, 1) }, state().active)
       if (!changed.ok) {
         // The document was valid before, so the problem is a remaining reference to the removed object.
         return problem(

@@ -36,7 +36,7 @@ export class RegistrationWriter {
   async removeOrphans(): Promise<void> {
     const state = this.#context.state()
     if (this.#context.heart()?.consensus.leader !== this.#context.selfId) return
-    const orphans = orphansOf(state.records('registrations'), state.document)
+    const orphans = orphansOf(state.records('registrations'), state.active.expanded)
     if (orphans.length > 0) await this.#submit(orphans.slice(0, recordLimits.writes).map(removalOf))
   }
 

@@ -34,7 +34,6 @@ import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { administratorPools } from '../../../changes/authorization/administrator-references.ts'
 import { RegistrationWriter } from './registration-writer.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 type Body = Static<typeof RegistrationBody>
 type Requested = Pick<Registration, 'address' | 'port' | 'weight' | 'ttlMs'>
@@ -60,10 +59,10 @@ export function registrationRoutes(app: FastifyInstance, { context, log, local, 
 
   /** Undefined: the error response has been sent. The same holds for false from the functions below. */
   const sourceOf = (pool: string, reply: FastifyReply): DiscoverySource | undefined => {
-    const { document } = context.state()
+    const document = context.state().active.expanded
     const source = registrationSourceOf(document, pool)
     if (source !== undefined) return source
-    const exists = expandSites(document).pools.some(({ name }) => name === pool)
+    const exists = document.pools.some(({ name }) => name === pool)
     problem(reply, 'not-found', exists ? discoveryMessages.disabled({ pool }) : discoveryMessages.unknownPool({ pool }))
     return undefined
   }
@@ -79,7 +78,7 @@ export function registrationRoutes(app: FastifyInstance, { context, log, local, 
     const { name, role, token } = identityOfRequest(reply.request)
     const user = token?.pool === undefined ? { role } : context.state().user(name)
     if (user !== undefined && hasRole(user, 'administrator')) return true
-    const reference = administratorPools(context.state().document).get(pool)
+    const reference = administratorPools(context.state().active.expanded).get(pool)
     if (reference !== undefined) problem(reply, 'forbidden', apiMessages.administratorReference(reference))
     return reference === undefined
   }

@@ -22,7 +22,6 @@ import type { ClusterState } from '../../../state/machine/state.ts'
 import { withSealedPasswords } from '../../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../../traffic/certificates/seal.ts'
 import type { RestoreView } from '../../contract/types.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 interface Restoration extends Pick<RestoreView, 'mode'> {
   readonly header: BackupHeader
@@ -107,7 +106,7 @@ function requestsPart({ content, state }: Restoration): Part {
 
 /** What belongs to the document's objects: active members, cookie secrets and managers. */
 function trafficPart({ content, document, state, sealer, directory }: Restoration): Part {
-  const { pools } = expandSites(document)
+  const { pools } = state.active.next(document).expanded
   const choices = planActiveMembers(content.activeMembers, pools, state)
   const activeMembers = choices.filter(isAdded).map(({ write }) => write)
   const usesCookies = pools.some(({ persistence }) => persistence?.type === 'cookie')
@@ -142,7 +141,7 @@ async function fullRestorePart(restoration: Restoration, others: readonly Part[]
     planSchedules(content.schedules, {
       present: state.schedules,
       isUpgrading: state.level < commandLevel,
-      document,
+      revision: state.active.next(document),
       nowEpochMs,
       seal: (planned) => withSealedPasswords(planned, document, directory),
       roomBytes:

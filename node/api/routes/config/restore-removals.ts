@@ -10,7 +10,6 @@ import { removalKey } from '../../../state/machine/removals.ts'
 import type { BackupContent } from '../../../operations/backup/content.ts'
 import type { BackupHeader } from '../../../operations/backup/envelope.ts'
 import { endOf } from '../../../operations/backup/records.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 /** In `undelete`, it stands for every removed object. */
 const everything = 'all'
@@ -46,11 +45,12 @@ export function withoutRemoved(
     !wanted.has(key) &&
     !wanted.has(everything) &&
     (hasHadAll || state.records('removals').entries.has(key))
+  const restored = state.active.next(document)
   const certificateNames = certificateNamesOf(document)
   const needed = new Set([
     ...certificateNames.map(({ name }) => removalKey('certificate', name)),
-    ...issuedKeyPairsOf(expandSites(document)).map(({ text }) => removalKey('certificate', text)),
-    ...fileReferences(document).map(({ name }) => removalKey('file', name)),
+    ...issuedKeyPairsOf(restored.expanded).map(({ text }) => removalKey('certificate', text)),
+    ...fileReferences(restored).map(({ name }) => removalKey('file', name)),
   ])
   const stays = (key: string, present: unknown): boolean => {
     known.add(key)

@@ -61,12 +61,12 @@ export function revertRoutes(app: FastifyInstance, { context }: RouteOptions): v
       if (!('document' in draft)) return refuse(reply, request.params.revision, draft)
       const checked = checkChange(context, { ...draft, principal: identityOfRequest(request) })
       if ('problems' in checked) return refuse(reply, request.params.revision, checked)
-      if (!('document' in checked)) return refuseChange(reply, context, draft.revision, checked)
-      const { revision, document, changes } = checked
+      if (!('next' in checked)) return refuseChange(reply, context, draft.revision, checked)
+      const { revision, next, changes } = checked
       return reply
         .type('application/json; charset=utf-8')
         .serializer(JSON.stringify)
-        .send({ revision, document, changes })
+        .send({ revision, document: next.stored, changes })
     },
   )
 
@@ -89,7 +89,7 @@ export function revertRoutes(app: FastifyInstance, { context }: RouteOptions): v
       if (!('document' in draft)) return refuse(reply, revision, draft)
       const plan = await planChange(context, { ...draft, ...callerOf(request), returnsEarlier: true })
       if ('problems' in plan) return refuse(reply, revision, plan)
-      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
+      if (!('next' in plan)) return refuseChange(reply, context, expected, plan)
       const comment = sentences([watchMessages.reverts({ revision }), request.query.comment ?? '']).text
       return applyPlan(reply, context, plan, comment)
     },

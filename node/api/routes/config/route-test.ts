@@ -18,7 +18,6 @@ import { withoutMasks } from '../../../changes/masks.ts'
 import { hasMaskedCondition } from '../../../config/schema/credentials.ts'
 import { testableBy, visibleTo } from '../../core/masking.ts'
 import { disk } from '../../../base/disk/disk.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 const importExplainFilters = disk.lazy(() => import('../../../traffic/proxy/control/explain-filters.ts'))
 
@@ -39,15 +38,14 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const read =
         request.body.document === undefined
           ? undefined
-          : await readDocument(request.body.document, context.state().document)
+          : await readDocument(request.body.document, context.state().active)
       const active = visibleTo(request, context.state().document)
       const given = read?.ok === true ? withoutMasks(read.document, () => [active]) : read
       if (given?.ok === false)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
-      const document = withListCopies(
-        testableBy(request, expandSites(given?.document ?? active), context.directory),
-        context.state(),
-      )
+      const testable = testableBy(request, given?.document ?? active, context.directory)
+      const revision = withListCopies(context.state().active.next(testable), context.state())
+      const document = revision.expanded
       const { listener: name, method = 'GET', target = '/', host, headers = [], source = '192.0.2.1' } = request.body
       const listener = document.listeners.find((one) => one.name === name)
       if (listener === undefined)
@@ -83,7 +81,7 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const { alpn, notTls } = request.body
       const question = { ...sent, source: client, secure, country, asn, alpn, notTls, poolHealth }
       const { explainRequest } = await importExplainFilters()
-      const routing = await explainRequest(document, listener, question, isRefused)
+      const routing = await explainRequest(revision, listener, question, isRefused)
       const hasMaskedRule = hasMaskedCondition(listener)
       const maskedRoutes = listener.routes
         .filter((one) => !isDisabled(one) && (hasMaskedRule || hasMaskedCondition(one)))

@@ -119,13 +119,13 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       }
       const expected = await precondition(request, reply, context)
       if (expected === undefined) return reply
-      const written = await readDocument(request.body, state().document)
+      const written = await readDocument(request.body, state().active)
       if (!written.ok) return invalid(reply, written.problems)
       const revision = baseOf(request)?.revision ?? expected
       const document = withUnchangedSecrets(request, context, written.document)
       const draft = { source: 'written', document, revision, intent: intentOf(request, context, written) } as const
       const plan = await planChange(context, { ...draft, ...callerOf(request), isScheduled: true })
-      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
+      if (!('next' in plan)) return refuseChange(reply, context, expected, plan)
       const accept = plan.request.accept?.join(',')
       const scheduleId = randomBytes(4).toString('hex')
       const made = await commitAsCaller(reply, context, plan, {

@@ -1,21 +1,20 @@
 /** Stores the replacement of an object that a site's entry has a share in: its pool, its listener, or its policy. */
 import { inSlices } from '../../../base/slices/slices.ts'
-import { expandSites, expansionOf } from '../../../config/expansion/expand.ts'
+import { asDeclared } from '../../../config/expansion/expand.ts'
 import { inStored, originOf, storedPointer } from '../../../config/expansion/origins.ts'
 import { routingFieldNames } from '../../../config/expansion/shapes.ts'
 import { withExpandedEdits } from '../../../config/expansion/write-back.ts'
 import { listAt } from '../../../config/operational/paths.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { inputSteps } from '../../../config/typed.ts'
 import type { ValidationResult } from '../../../config/validate.ts'
 import { isFields, type Fields } from '../../../config/values/fields.ts'
 import { readDocument } from '../../core/document.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 const itemsOf = (list: unknown): Fields[] => (Array.isArray(list) ? list.filter(isFields) : [])
 
 /** Whether a body stands for an object of the expanded document that the stored one does not have in this form. */
-export function isExpandedPart(stored: ConfigurationDocument, list: string, body: Fields): boolean {
-  const expansion = expansionOf(stored)
+export function isExpandedPart({ stored, expansion }: Revision, list: string, body: Fields): boolean {
   const old = listAt(expansion.document, [list]).find(({ name }) => name === body['name'])
   if (old === undefined || listAt(stored, [list]).includes(old)) return false
   if (list === 'sites')
@@ -26,32 +25,34 @@ export function isExpandedPart(stored: ConfigurationDocument, list: string, body
   return list === 'pools' || itemsOf(body['routes']).some(({ name }) => derived.has(name))
 }
 
-/** `stored` with a body that has passed `isExpandedPart`. Otherwise as `readDocument`. */
+/** The document of `base` with a body that has passed `isExpandedPart`. Otherwise as `readDocument`. */
 export async function readExpandedPart(
-  stored: ConfigurationDocument,
+  base: Revision,
   list: string,
   body: Fields,
-  active: ConfigurationDocument,
+  active: Revision,
 ): Promise<ValidationResult> {
-  const indexIn = (document: ConfigurationDocument): number =>
-    listAt(expandSites(document), [list]).findIndex(({ name }) => name === body['name'])
+  const indexIn = ({ expanded }: Revision): number =>
+    listAt(expanded, [list]).findIndex(({ name }) => name === body['name'])
   const inWhole = (pointer: string, at: number): string => pointer.replace(/^\/\w+\/0/, `/${list}/${at}`)
-  const [known, at] = [expandSites(stored), indexIn(stored)]
+  const [{ expanded, expansion }, at] = [base, indexIn(base)]
+  const known = base.next(asDeclared(expanded))
   const read = await inSlices(inputSteps({ [list]: [body] }, { known, isFragment: true }))
   if (!read.ok)
     return {
       ok: false,
       problems: inStored(
-        stored,
+        expansion,
         read.problems.map((one) => ({ ...one, field: inWhole(one.field, at) })),
       ),
     }
   const [part] = listAt(read.document, [list])
-  const written = withExpandedEdits(stored, { ...known, [list]: listAt(known, [list]).with(at, part!) })
+  const written = withExpandedEdits(expansion, { ...expanded, [list]: listAt(expanded, [list]).with(at, part!) })
   const result = written.ok ? await readDocument(written.document, active) : written
   if (!result.ok) return result
   const { document } = result
-  const index = indexIn(document)
-  const explicit = read.explicit?.map((path) => storedPointer(document, inWhole(`/${path}`, index)).slice(1))
+  const next = active.next(document)
+  const index = indexIn(next)
+  const explicit = read.explicit?.map((path) => storedPointer(next.expansion, inWhole(`/${path}`, index)).slice(1))
   return { ok: true, document, ...(explicit && { explicit }) }
 }

@@ -6,7 +6,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../../config/schema/document.ts'
 import type { TestRequestView } from '../../contract/types.ts'
 import { addressesOf } from '../../../config/values/listener-address.ts'
 import { siteAddressesOn } from '../../../config/values/site-addresses.ts'
@@ -30,7 +30,7 @@ type Result = Omit<TestRequestView, 'node' | 'address' | 'port'>
 const tcpLastsMs = 500
 
 /** The address to try: `host` if the listener has it, or else the first that serves `host`. A wildcard is tried on loopback. */
-export function addressOf(document: ConfigurationDocument, listener: Listener, host: string = ''): string {
+export function addressOf(document: ExpandedDocument, listener: Listener, host: string = ''): string {
   const addresses = siteAddressesOn(listener, host) ?? addressesOf(listener, document)
   const address = addresses.find((one) => one === host || `[${one}]` === host) ?? addresses[0]!
   return address === '0.0.0.0' ? '127.0.0.1' : address === '::' ? '::1' : address

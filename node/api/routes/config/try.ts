@@ -39,7 +39,6 @@ import { featureRules } from '../../../config/feature-rules.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
 import { addressMessages } from '../../../../messages/en/address.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 /** Why a listener cannot be tested, by its protocol. */
 const notTestable: Record<string, Message> = Object.assign(
@@ -117,7 +116,7 @@ function addMemberTest(routes: Routes, context: NodeContext, runLimited: TestLim
         return invalidField(reply, apiMessages.oneMemberOnly(), '/pool/members', apiMessages.mustHaveOneMember())
       }
       const name = pool.tls?.certificate ?? ''
-      const field = administratorCertificates(context.state().document).get(name)
+      const field = administratorCertificates(context.state().active.expanded).get(name)
       if (field !== undefined && !hasRole(identityOfRequest(request), 'administrator'))
         return problem(reply, 'forbidden', apiMessages.administratorReference({ name, field }))
       if (isUnixAddress(member.address) && !hasRole(identityOfRequest(request), 'administrator'))
@@ -196,7 +195,7 @@ function addRequestTest(routes: Routes, context: NodeContext, runLimited: TestLi
     },
     async (request, reply): Promise<TestRequestViewType | FastifyReply> => {
       const { listener: name, host = '', path = '/' } = request.body
-      const document = expandSites(context.state().document)
+      const document = context.state().active.expanded
       const listener = document.listeners.find((one) => one.name === name)
       const address = listener === undefined ? undefined : addressOf(document, listener, host)
       if (listener === undefined || address === undefined)

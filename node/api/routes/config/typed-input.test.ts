@@ -44,7 +44,7 @@ test('`haechi run` reads its file by the same rules', async (t) => {
     writeFileSync(join(directory, 'c.yaml'), bytes)
     return readConfiguration([join(directory, 'c.yaml')])
   }
-  t.like(await read(utf16(text)), { document: { pools } })
+  t.like(await read(utf16(text)), { revision: { stored: { pools } } })
   t.regex(JSON.stringify(await read(latin1)), /c\.yaml:3:6: the text is not UTF-8/)
   t.regex(JSON.stringify(await read(Buffer.from(wildcard))), /c\.yaml:4:\d+: .*paths are prefixes/)
 })

@@ -25,8 +25,9 @@ import { inTurn } from '../../../base/slices/slices.ts'
 import { rebase } from '../../../changes/rebase.ts'
 import { sealSecrets } from '../../../changes/plan.ts'
 import { newUnreadableSecrets, resealed } from '../../../changes/sealed-values.ts'
-import { visibleTo } from '../../core/masking.ts'
+import { visibleRevision, visibleTo } from '../../core/masking.ts'
 import { intentOf } from '../../core/intent.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 const maxConflicts = 100
 
@@ -35,15 +36,15 @@ export async function validateDraft(
   query: Static<typeof ValidateQuery>,
   context: NodeContext,
 ): Promise<ValidateResult> {
-  const written = await readDocument(request.body, context.state().document)
+  const written = await readDocument(request.body, context.state().active)
   if (!written.ok) return { valid: false, problems: written.problems, changes: [] }
-  await prepareChecks(written.document)
-  const { revision } = context.state()
+  await prepareChecks(context.state().active.next(written.document))
+  const { revision, active } = context.state()
   const [principal, stored] = [identityOfRequest(request), baseOf(request)]
   // Any comparison with the real credentials would confirm a viewer's guess: a conflict, a warning or a change.
-  const before = visibleTo(request, context.state().document)
+  const before = visibleRevision(request, active)
   const base = stored && { ...stored, document: visibleTo(request, stored.document) }
-  const history = { revision, document: before, findRevision: () => undefined }
+  const history = { revision, active: before, document: before.stored, findRevision: () => undefined }
   const document = resealed(withUnchangedSecrets(request, context, written.document), context)
   const isRollback = request.headers['haechi-intent'] === 'rollback'
   const intent = isRollback ? ({ kind: 'rollback' } as const) : intentOf(request, context, written)
@@ -51,14 +52,16 @@ export async function validateDraft(
   const { result: read, conflicts = [], locate } = rebase(draft, history)
   const common = { changes: [], ...(conflicts.length > 0 && { conflicts: conflicts.slice(0, maxConflicts) }) }
   if (!read.ok) return { valid: false, problems: locate(read.problems), ...common }
+  const unsealed = before.next(read.document)
   const unfit = locate([
-    ...submissionProblems(read.document, context, principal),
+    ...submissionProblems(unsealed, context, principal),
     ...newUnreadableSecrets(read.document, context),
   ])
   if (unfit.length > 0) return { valid: false, problems: withLines(request.body, unfit), ...common }
-  const sealed = sealSecrets(read.document, { ...draft, principal, dryRun: true }, context)
-  const after = visibleTo(request, sealed)
-  const plan = query.plan === true ? { plan: await renderPlan(before, after, `revision ${revision}`, 'new') } : {}
+  const sealed = unsealed.next(sealSecrets(read.document, { ...draft, principal, dryRun: true }, context))
+  const after = visibleRevision(request, sealed)
+  const plan =
+    query.plan === true ? { plan: await renderPlan(before.stored, after.stored, `revision ${revision}`, 'new') } : {}
   const caller = {
     principal,
     manager: managerOf(request),
@@ -69,40 +72,40 @@ export async function validateDraft(
   const forbidden = denialOf(
     request,
     before,
-    visibleTo(request, hasRole(principal, 'administrator') ? sealed : read.document),
+    visibleRevision(request, hasRole(principal, 'administrator') ? sealed : unsealed),
   )
   const review = await reviewOf(before, after, { ...caller, isForbidden: forbidden !== undefined }, context)
   return inTurn(() => {
-    const warnings = withLines(request.body, locate(draftWarnings(read.document, context)))
+    const warnings = withLines(request.body, locate(draftWarnings(unsealed, context)))
     return {
       valid: true,
       problems: [],
       ...common,
-      changes: diffDocuments(before, after),
+      changes: diffDocuments(before.stored, after.stored),
       ...(forbidden && coded('forbidden', forbidden)),
       ...review,
       ...(review.effects && { effects: locate(review.effects) }),
       ...(warnings.length > 0 && { warnings }),
       ...plan,
-      ...(query.document === true && { document: unmerged(request, document) ?? read.document }),
+      ...(query.document === true && { document: unmerged(request, document, active) ?? read.document }),
     }
   })
 }
 
 /** Why applying the draft would get 403. */
-function denialOf(
-  request: FastifyRequest,
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-): Message | undefined {
+function denialOf(request: FastifyRequest, before: Revision, after: Revision): Message | undefined {
   const principal = identityOfRequest(request)
   if (managerOf(request) !== undefined && !hasRole(principal, 'operator')) return grantMessages.noManager()
   return authorize(principal, before, after)?.forbidden
 }
 
 /** The complete document as a successor of the request's base revision, if it has one. */
-function unmerged(request: FastifyRequest, written: ConfigurationDocument): ConfigurationDocument | undefined {
+function unmerged(
+  request: FastifyRequest,
+  written: ConfigurationDocument,
+  active: Revision,
+): ConfigurationDocument | undefined {
   const base = baseOf(request)
-  const kept = base && keepManaged(written, frozen(base.document))
+  const kept = base && keepManaged(written, active.next(frozen(base.document)))
   return kept && (kept.ok ? kept.document : written)
 }

@@ -21,7 +21,7 @@ export async function watchOfRequest(
   request: FastifyRequest,
   reply: FastifyReply,
   context: NodeContext,
-  { active, document, outlook, intendedRefusals }: ChangePlan,
+  { active, next, outlook, intendedRefusals }: ChangePlan,
 ): Promise<{ readonly watch?: WatchStart } | undefined> {
   const { guard, confirmWithin, acceptRefusals } = request.query as Static<typeof ChangeQuery>
   const refuse = (field: string, cause: Message): undefined =>
@@ -46,6 +46,6 @@ export async function watchOfRequest(
   const role = hasRole(identityOfRequest(request), 'administrator') ? 'administrator' : 'operator'
   const expectations = outlook && { outlook, acceptance: acceptRefusals ?? 'none' }
   const plan =
-    guardMs === 0 ? '' : await context.services.get(WatchService).plan(active, document, expectations, intendedRefusals)
+    guardMs === 0 ? '' : await context.services.get(WatchService).plan(active, next, expectations, intendedRefusals)
   return { watch: { guardMs, confirmWithinMs, role, plan } }
 }

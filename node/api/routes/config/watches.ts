@@ -46,7 +46,12 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       problem(reply, 'not-found', documents.missing)
       return false
     }
-    const denial = authorize(identityOfRequest(reply.request), documents.before, documents.after)
+    const { active } = context.state()
+    const denial = authorize(
+      identityOfRequest(reply.request),
+      active.next(documents.before),
+      active.next(documents.after),
+    )
     if (denial !== undefined) problem(reply, 'forbidden', apiMessages.unchanged({ cause: denial.skipped }))
     return denial === undefined
   }

@@ -15,7 +15,6 @@ import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { ApiTokenBody, ApiTokenMade, ApiTokenParameter, ApiTokensView } from '../../contract/schemas/users.ts'
 import type { ApiTokensView as ApiTokensViewType, ApiTokenView } from '../../contract/types.ts'
 import { grantMessages } from '../../../../messages/en/grants.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 const dayMs = 24 * 3600_000
 const defaultDays = 90
@@ -99,7 +98,7 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
         if (request.body.role !== undefined || readOnly || topics.length > 0)
           return wrongPool(discoveryMessages.tokenConflict())
         if (!hasRole(owner, 'operator')) return wrongPool(discoveryMessages.tokenOwner())
-        if (!expandSites(context.state().document).pools.some((one) => one.name === pool))
+        if (!context.state().active.expanded.pools.some((one) => one.name === pool))
           return wrongPool(discoveryMessages.unknownPool({ pool }))
       }
       const role = pool === undefined ? (request.body.role ?? owner.role) : 'operator'

@@ -7,7 +7,6 @@ import { tokenNameOf } from '../../../state/accounts/grants.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Grant, GrantContent } from '../../../state/types.ts'
 import { fieldProblem } from '../../contract/coded.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 const maxWarnings = 20
 
@@ -25,10 +24,11 @@ const isPoolRight = (name: string): boolean => poolRights.some((right) => right 
 
 /** A site that has been removed may stay in its grant, so that it does not delay the removal of a holder. */
 export function grantProblems(grant: GrantContent, state: ClusterState): Problem[] {
-  const document = expandSites(state.document)
+  const document = state.active.expanded
   const { sites, pools, rights } = grant
   const stored = state.grants.find(({ name }) => name === grant.name)
-  const isSite = (name: string): boolean => usageOf(document).sites.has(name) || stored?.sites.includes(name) === true
+  const isSite = (name: string): boolean =>
+    usageOf(state.active).sites.has(name) || stored?.sites.includes(name) === true
   const tokens = new Set(state.apiTokens.map(tokenNameOf))
   return [
     ...problemIf('/sites', sites.length + pools.length === 0 && grantMessages.needsObject()),
@@ -71,15 +71,15 @@ function holderWarnings(grant: Grant, state: ClusterState): Problem[] {
   ]
 }
 
-function objectWarnings(grant: Grant, { document }: ClusterState): Problem[] {
+function objectWarnings(grant: Grant, { active }: ClusterState): Problem[] {
   const { sites, rights, removedPools } = grant
-  const covered = scopeOf([grant], 'members', document).pools
-  const names = new Set(sites.flatMap((site) => namesOfSite(document, site)))
-  const shared = rights.includes('members') ? poolsOfSites(sites, document).filter((pool) => !covered.has(pool)) : []
+  const covered = scopeOf([grant], 'members', active).pools
+  const names = new Set(sites.flatMap((site) => namesOfSite(active.expanded, site)))
+  const shared = rights.includes('members') ? poolsOfSites(sites, active).filter((pool) => !covered.has(pool)) : []
   return [
     ...removedPools.map((pool) => fieldProblem('/pools', grantMessages.removedPool({ pool }))),
     ...eachOf(grant, 'sites', (site) => {
-      const routes = usageOf(document).sites.get(site)
+      const routes = usageOf(active).sites.get(site)
       if (routes === undefined) return grantMessages.unknownSite({ name: site })
       const others = [...new Set(routes.flatMap(({ hosts }) => hosts))].filter((host) => !names.has(host))
       const isAffected = others.length > 0 && rights.some((right) => right !== 'purge')

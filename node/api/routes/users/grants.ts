@@ -41,7 +41,7 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       const grants = identityOfRequest(request).grants?.() ?? []
       if (grants.length === 0) return []
       return allRights.flatMap((right) => {
-        const { sites, pools } = scopeOf(grants, right, context.state().document)
+        const { sites, pools } = scopeOf(grants, right, context.state().active)
         return sites.size + pools.size === 0 ? [] : [{ right, sites: [...sites], pools: [...pools] }]
       })
     },

@@ -1,6 +1,6 @@
 /** What a feature implements so that a review can predict its filter. Without it, a change is "not assessed". */
 import type { Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { AnyDocument, EffectiveDocument } from '../../../config/schema/document.ts'
 import type { FilterName } from '../../../config/schema/filter-settings.ts'
 import type { Services } from '../../../services/services.ts'
 import type { SampledRequest } from './request.ts'
@@ -35,7 +35,7 @@ export interface Verdict {
 
 export interface AssessmentContext {
   /** The document that is being replayed: the active one or the draft. */
-  readonly document: ConfigurationDocument
+  readonly document: EffectiveDocument
   /** The geo databases that it names are the ones that this node has loaded. */
   readonly canLocate: boolean
   readonly services: Pick<Services, 'get' | 'call'>
@@ -51,7 +51,7 @@ export interface Assessment<Name extends FilterName> {
    */
   prepare(filter: AppliedFilter<Name>, context: AssessmentContext & GuardContext): Judge
   /** The sections of the document whose change has no effect beyond the verdicts. */
-  coveredSections?(active: ConfigurationDocument, draft: ConfigurationDocument): (keyof ConfigurationDocument)[]
+  coveredSections?(active: EffectiveDocument, draft: EffectiveDocument): (keyof AnyDocument)[]
 }
 
 export type AnyAssessment = { [Name in FilterName]: Assessment<Name> }[FilterName]

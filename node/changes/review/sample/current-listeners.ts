@@ -1,5 +1,5 @@
 /** Assigns recorded requests to the listeners that would accept them now. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { isWildcard } from '../../../config/values/address.ts'
 import { addressesOf, wildcardOf } from '../../../config/values/listener-address.ts'
 import type { Endpoint, RecordedRequest } from '../../../traffic/proxy/telemetry/replay-tap.ts'
@@ -10,7 +10,7 @@ import type { Endpoint, RecordedRequest } from '../../../traffic/proxy/telemetry
  */
 export function byCurrentListeners(
   requests: readonly RecordedRequest[],
-  { listeners, vips }: ConfigurationDocument,
+  { listeners, vips }: EffectiveDocument,
 ): RecordedRequest[] {
   const successorOf = (name: string, { address, port }: Endpoint): string | undefined => {
     const onPort = listeners.filter(

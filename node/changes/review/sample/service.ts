@@ -1,5 +1,5 @@
 /** Keeps this node's sample of requests, and collects those of the other nodes when a change is reviewed. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { sharedClockMs } from '../../../traffic/proxy/shared/clock.ts'
 import type { RecordedRequest, ReplayChannel } from '../../../traffic/proxy/telemetry/replay-tap.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
@@ -20,7 +20,7 @@ const now = (): number => sharedClockMs(performance.now())
 export class RequestSamples implements Service {
   readonly #context: ServiceContext
   readonly #reservoir = new Reservoir()
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #query: { readonly atMs: number; readonly responses: Promise<Responses> } | undefined
 
   constructor(context: ServiceContext) {
@@ -34,7 +34,7 @@ export class RequestSamples implements Service {
     channel.publish(true)
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     this.#document = document
     // The other nodes' responses name the listeners of the previous revision.
     this.#query = undefined

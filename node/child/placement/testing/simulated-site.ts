@@ -6,6 +6,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import type { ListenerCounters, MemberCounters, ServiceCounters } from '../../../observe/counters.ts'
 import { MoveCheck, type MoveInput } from '../moves.ts'
 import { servicesOf, type Services } from '../services.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 export const stepMs = 100
 
@@ -17,7 +18,7 @@ export function servicesWith(...names: string[]): Services {
     listeners: names.map((name, at) => ({ name, vip: 'front', port: 80 + at, pool: name })),
   })
   if (!validated.ok) throw new Error(JSON.stringify(validated.problems))
-  return servicesOf(validated.document)
+  return servicesOf(effectiveOf(validated.document))
 }
 const defaultServices = servicesWith('web', 'shop')
 

@@ -9,14 +9,11 @@ import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, table } from '../../core/terminal.ts'
 import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
 import { basedOn } from '../../core/base-revision.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 /** The users of each access list: `LISTENER`, `LISTENER/ROUTE`, `site NAME` or `site NAME PATH`. */
-function usersByList(
-  { listeners, sites = [] }: ConfigurationDocument,
-  use: 'allow' | 'deny',
-): Map<string, Set<string>> {
+function usersByList({ listeners, sites = [] }: ExpandedDocument, use: 'allow' | 'deny'): Map<string, Set<string>> {
   const users = new Map<string, Set<string>>()
   const add = (user: string, lists: readonly string[] = []): void => {
     for (const list of lists) users.set(list, (users.get(list) ?? new Set<string>()).add(user))
@@ -55,7 +52,7 @@ export function addAccessListCommands(program: Command, context: CommandContext)
     .description('list access lists and the listeners, routes and sites that use them')
     .action(async (_options: unknown, command: Command) => {
       const { document } = await context.call<ConfigView>(command, 'GET', '/config')
-      const expanded = expandSites(document)
+      const { expanded } = new Revision(document)
       const [allowing, denying] = [usersByList(expanded, 'allow'), usersByList(expanded, 'deny')]
       const sources = document.listSources === undefined ? [] : await downloadedLists(context, command)
       const downloads = new Map(sources.map(({ name, downloaded }) => [name, downloaded]))

@@ -1,12 +1,14 @@
 /** `haechi config check`: the errors, warnings and hard effects that need no cluster. */
 import type { Command } from 'commander'
 import { coded } from '../../../../messages/message.ts'
+import { inStored } from '../../../config/expansion/origins.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { hazardsOf, unreadyKinds } from '../../../changes/effects/hazards.ts'
 import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
 import { filesHelp, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { Failure } from '../../core/terminal.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 export function addCheckCommand(config: Command, { terminal, print }: CommandContext): void {
   config
@@ -18,12 +20,14 @@ export function addCheckCommand(config: Command, { terminal, print }: CommandCon
       const failure = (text: string): Failure => new Failure(command.optsWithGlobals().json === true ? '' : text)
       const file = paths.join(', ')
       const result = await readFiles(paths, terminal)
-      const problems = result.ok ? result.locate(submissionErrors(result.document)) : result.problems
+      const empty = new Revision({ haechi: 1, vips: [], pools: [], listeners: [] })
+      const problems = result.ok ? result.locate(submissionErrors(empty.next(result.document))) : result.problems
       if (!result.ok || problems.length > 0) {
         print(command, { valid: false, problems }, () => '')
         throw failure(problemLines(problems))
       }
-      const hazards = atOnce(hazardsOf({ haechi: 1, vips: [], pools: [], listeners: [] }, result.document))
+      const revision = empty.next(result.document)
+      const hazards = inStored(revision.expansion, atOnce(hazardsOf(empty, revision)))
       // Offline, any site may have clients.
       const effects = hazards.map(({ message, ...hazard }) => ({
         ...hazard,
@@ -32,7 +36,7 @@ export function addCheckCommand(config: Command, { terminal, print }: CommandCon
       }))
       const warnings = result.locate([
         ...hazards.map(({ field = '', message }) => ({ field, ...coded('message', message) })),
-        ...warningsOf(result.document),
+        ...warningsOf(revision),
       ])
       for (const warning of warnings) terminal.err(`warning: ${problemLines([warning])}\n`)
       const found = { ...(warnings.length > 0 && { warnings }), ...(effects.length > 0 && { effects }) }

@@ -5,7 +5,7 @@ import { memberSetup } from '../../../traffic/forward/setup/member-setup.ts'
 import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 interface Options {
   readonly os: 'linux' | 'windows'
@@ -35,7 +35,7 @@ export function addMemberSetupCommand(member: Command, context: CommandContext):
 async function fromFile(file: readonly string[], name: string, { terminal }: CommandContext): Promise<MemberSetupView> {
   const result = await readFiles(file, terminal)
   if (!result.ok) throw new Failure(problemLines(result.problems))
-  const document = expandSites(result.document)
+  const document = new Revision(result.document).expanded
   const listener = document.listeners.find((one) => one.name === name)
   if (listener === undefined) throw new Failure(`there is no listener ${name} in ${file.join(', ')}`)
   return memberSetup(document, listener)

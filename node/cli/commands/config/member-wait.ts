@@ -6,12 +6,12 @@ import { formatDuration, parseDuration } from '../../../config/values/duration.t
 import type { Connection } from '../../core/connection.ts'
 import { remainingText } from '../../core/state-text.ts'
 import { exit, Failure, printable, progress, type Terminal } from '../../core/terminal.ts'
-import type { ConfigurationDocument, Member } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Member } from '../../../config/schema/document.ts'
 import { serverKey } from '../../../config/schema/effective.ts'
 import { configuredNameOf } from '../../../config/values/host-name.ts'
 import { latestConfig } from '../../core/latest-config.ts'
 import { statusWith } from '../../core/pool-status.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 /** The members to wait for. */
 interface Waited {
@@ -53,7 +53,7 @@ export async function waitForState(
   timeoutMs = Infinity,
 ): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs
-  const document = state === 'enabled' ? expandSites((await latestConfig(api)).document) : undefined
+  const document = state === 'enabled' ? new Revision((await latestConfig(api)).document).expanded : undefined
   try {
     for (;;) {
       const overview = await statusWith(api, pools)
@@ -100,11 +100,7 @@ const drainingText = (members: readonly MemberView[]): string | undefined =>
   members.some(({ health }) => health === 'up') ? 'it is in service' : remainingText(members)
 
 /** Members that another state keeps out of service are not waited for. Throws if that leaves none. */
-function startingText(
-  label: string,
-  members: readonly PoolMember[],
-  document: ConfigurationDocument,
-): string | undefined {
+function startingText(label: string, members: readonly PoolMember[], document: ExpandedDocument): string | undefined {
   const enabled = members.filter((member) => isEnabledIn(document, member))
   if (enabled.length === 0)
     throw new Failure(
@@ -116,7 +112,7 @@ function startingText(
   return late && printable(`${late.pool}/${late.name} is ${late.health}${late.lastProbe && ` (${late.lastProbe})`}`)
 }
 
-function isEnabledIn({ pools, servers = [] }: ConfigurationDocument, { pool, name, address }: PoolMember): boolean {
+function isEnabledIn({ pools, servers = [] }: ExpandedDocument, { pool, name, address }: PoolMember): boolean {
   const { members = [], discover = [] } = pools.find((one) => one.name === pool) ?? {}
   const entry = [...members, ...discover].find((one) => one.name === configuredNameOf(name))
   const addresses = [address, ...(entry !== undefined && 'address' in entry ? [entry.address] : [])].map(serverKey)

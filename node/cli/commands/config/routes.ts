@@ -1,7 +1,7 @@
 /** `haechi route-test`: the route of a request or TLS passthrough connection, in the cluster or in a local file. */
 import { lookup } from 'node:dns/promises'
 import { type Command, InvalidArgumentError } from 'commander'
-import type { ConfigurationDocument, ListenerSummaries, RouteTestView } from '../../../api/contract/types.ts'
+import type { ListenerSummaries, RouteTestView } from '../../../api/contract/types.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { listenerSummaries, type ListenerSummary } from '../../../config/listener-summaries.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
@@ -9,7 +9,7 @@ import { filesHelp, filesOption, problemLines, readFiles } from '../../core/conf
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, printable, table, type Terminal } from '../../core/terminal.ts'
 import { hasRoutes, listenerOfUrl } from './url-listener.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 interface Options {
   readonly country?: string
@@ -29,7 +29,7 @@ export interface TestedRoute {
   }
   readonly view: Partial<RouteTestView>
   /** Undefined if the cluster's active configuration was tested. */
-  readonly document: ConfigurationDocument | undefined
+  readonly revision: Revision | undefined
 }
 
 /** What a feature adds to the output, with and without --json. */
@@ -79,7 +79,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       let { listener } = options
       const { method, header: headers, from: source, country, asn, alpn, notTls, file } = options
       let view: RouteTestView
-      let local: ConfigurationDocument | undefined
+      let local: Revision | undefined
       if (file === undefined) {
         if (listener === undefined) {
           const listenersFor = async (name: string): Promise<ListenerSummaries['listeners']> => {
@@ -94,7 +94,8 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       } else {
         const result = await readFiles(file, terminal)
         if (!result.ok) throw new Failure(problemLines(result.problems))
-        const document = expandSites(result.document)
+        local = new Revision(result.document)
+        const document = local.expanded
         const routed = document.listeners.filter(hasRoutes)
         const listenersFor = async (name: string): Promise<ListenerSummary[]> => listenerSummaries(document, name)
         listener ??= (await listenerOfUrl(listenersFor, url, async () => [])).name
@@ -106,7 +107,6 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
             `There are: ${routed.map(({ name }) => name).join(', ')}`,
           )
         }
-        local = document
         if (isDisabled(found)) throw new Failure(`listener ${found.name} is disabled and accepts no connections`)
         const { explainClient } = await import('../../../traffic/proxy/control/explain-client.ts')
         const { client, secure, isRefused } = await explainClient(document, found, {
@@ -118,10 +118,10 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
         })
         const question = { method, target, host, headers, source: client, secure, country, asn, alpn, notTls }
         const { explainRequest } = await import('../../../traffic/proxy/control/explain-filters.ts')
-        view = { ...(await explainRequest(document, found, question, isRefused)), ...(client !== source && { client }) }
+        view = { ...(await explainRequest(local, found, question, isRefused)), ...(client !== source && { client }) }
       }
       const request = { listener, method, target, host, headers, source }
-      const more = await extensions.get(program)?.({ request, view, document: local }, command)
+      const more = await extensions.get(program)?.({ request, view, revision: local }, command)
       const heading = options.listener === undefined ? `Listener: ${printable(listener)}\n` : ''
       context.print(
         command,

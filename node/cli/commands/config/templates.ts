@@ -14,7 +14,7 @@ import { acceptOption } from '../../core/hard-effects.ts'
 import { exit, Failure, table, type Terminal } from '../../core/terminal.ts'
 import { applyDocument } from './config.ts'
 import { type ServiceAddress, serviceObjects, type ServiceOptions } from './template-service.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 interface Options extends ServiceOptions {
   readonly dryRun?: boolean
@@ -64,10 +64,9 @@ export function addTemplateCommands(program: Command, context: CommandContext): 
       const api = await context.connect(command)
       const current = await latestConfig(api, options)
       const added = serviceObjects(id, await withCredentials(options, terminal), addressOf(options, current.document))
+      const { expanded } = new Revision(current.document)
       for (const kind of ['pool', 'listener'] as const) {
-        const taken = added[`${kind}s`].find(({ name }) =>
-          expandSites(current.document)[`${kind}s`].some((one) => one.name === name),
-        )
+        const taken = added[`${kind}s`].find(({ name }) => expanded[`${kind}s`].some((one) => one.name === name))
         if (taken !== undefined)
           throw new Failure(`the ${kind} ${taken.name} exists already`, exit.error, 'Choose another --name.')
       }

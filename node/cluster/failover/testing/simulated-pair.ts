@@ -13,6 +13,7 @@ import type { Comparison, Measurement } from '../../../base/ipc/measurements.ts'
 import { compare, weighServices, type Memory } from '../compare.ts'
 import { compareEveryMs } from '../comparer.ts'
 import { OwnMeasurement } from '../own-measurement.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 const pools = ['near', 'far']
 const vip: VipSpec = { name: 'front', address: '10.0.0.100', prefixLength: 24, interface: 'eth0', announcer: 'kernel' }
@@ -23,7 +24,7 @@ const validated = validateDocument({
 })
 if (!validated.ok) throw new Error(JSON.stringify(validated.problems))
 const { document } = validated
-const services = servicesOf(document)
+const services = servicesOf(effectiveOf(document))
 const weighed = weighServices(services.list, [])
 const linkDown = {
   name: vip.name,
@@ -151,8 +152,8 @@ export class SimulatedPair {
       node.failingPools = isFailing ? ['far'] : []
       const checks = Object.entries(this.nodes).map(([id, one]) => ({ id, members: one.verdicts, earlySigns: one }))
       unsteady.update(checks, this.nowMs)
-      reach.look(document, node.verdicts, [other.verdicts], this.nowMs, unsteady)
-      const faults = poolFaults(document, services, reach.lost)
+      reach.look(effectiveOf(document), node.verdicts, [other.verdicts], this.nowMs, unsteady)
+      const faults = poolFaults(effectiveOf(document), services, reach.lost)
       if (node.faults.has('worker')) faults.push({ kind: 'workers', reason: 'a worker is stuck' })
       node.own.dataPlane = faults
       this.#measure(node)

@@ -19,6 +19,7 @@ import { testContext } from '../../../services/testing/context.ts'
 import { BanService } from '../service/bans/service.ts'
 import type { BanChannel, Offense } from './channels.ts'
 import { puzzleFor, readClearance } from './clearance.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 const open = { name: 'open', paths: ['/open'], respond: { status: 200 } }
 const denied = { name: 'denied', paths: ['/denied'], respond: { status: 401 } }
@@ -87,7 +88,7 @@ function twoWorkers() {
   })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const service = new BanService(testContext({ channels }))
-  service.configure(checked.document)
+  service.configure(effectiveOf(checked.document))
   return { service, first: workers[0], second: workers[1] }
 }
 

@@ -1,5 +1,5 @@
 /** Gives the challenge filter its signing key, which is the same on all nodes, and collects its counters. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { challengeResults, type ChallengeChannel } from '../filter/channels.ts'
@@ -15,7 +15,7 @@ export class ChallengeService implements Service {
     this.#context = context
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     if (this.#counts !== undefined || usesOf(document, 'challenge').length === 0) return
     const counts = new Int32Array(new SharedArrayBuffer(challengeResults.length * Int32Array.BYTES_PER_ELEMENT))
     this.#counts = counts

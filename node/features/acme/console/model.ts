@@ -1,9 +1,9 @@
 /** Edits of ACME accounts, DNS providers and managed certificates. Pure. */
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { AnyDocument, ConfigurationDocument } from '../../../api/contract/types.ts'
 import { withDefaults } from '../../../../webui/src/draft/model/metadata.ts'
 import { changeListener, freeName, newListenerTls, withOptional } from '../../../../webui/src/draft/model/operations.ts'
 
-type Change = (document: ConfigurationDocument) => ConfigurationDocument
+type Change = (document: AnyDocument) => AnyDocument
 export type Acme = NonNullable<ConfigurationDocument['acme']>
 export type AcmeList = keyof Acme
 export type AcmeItem<List extends AcmeList> = Acme[List][number]
@@ -14,7 +14,7 @@ const referenceTo = { accounts: 'account', dnsProviders: 'dnsProvider' } as cons
 export const isWildcard = (host: string): boolean => host.startsWith('*.')
 
 /** Whether all hosts are in GSLB zones. Without a DNS provider, the dns listeners then publish the DNS-01 records. */
-export const areInOwnZones = (hosts: readonly string[], document: ConfigurationDocument | undefined): boolean =>
+export const areInOwnZones = (hosts: readonly string[], document: AnyDocument | undefined): boolean =>
   hosts.length > 0 &&
   hosts.every((host) =>
     document?.gslb?.zones.some(({ name }) => `.${host}`.endsWith(`.${name.toLowerCase().replace(/\.$/, '')}`)),
@@ -22,7 +22,7 @@ export const areInOwnZones = (hosts: readonly string[], document: ConfigurationD
 
 /** The document has no `acme` while all its lists are empty. */
 const editAcme =
-  (change: (acme: Acme, document: ConfigurationDocument) => Acme): Change =>
+  (change: (acme: Acme, document: AnyDocument) => Acme): Change =>
   (document) => {
     const next = change(document.acme ?? withDefaults('/acme'), document)
     return withOptional(document, 'acme', Object.values(next).some((list) => list.length > 0) ? next : undefined)

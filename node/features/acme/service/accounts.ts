@@ -74,7 +74,7 @@ export class Accounts {
   sweep(): RecordWrite[] {
     const { records } = this.#environment
     const nowEpochMs = this.#environment.nowEpochMs()
-    const used = new Set(records.state().document.acme?.accounts.map(accountIdOf))
+    const used = new Set(records.state().active.stored.acme?.accounts.map(accountIdOf))
     return records.names('account').flatMap((id) => {
       const { value, version } = records.read('account', id)
       if (value === undefined) return []

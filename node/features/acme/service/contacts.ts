@@ -1,10 +1,10 @@
 /** How the CAs and DNS providers respond to this node. `acme-failing` reports the certificates that they hold up. */
 import { ContactRecords } from '../../../observe/dependencies/contact-records.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { DnsResult } from './dns/types.ts'
 import { type Plan, plansOf } from './plan.ts'
 import type { Result } from './protocol/types.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 /** Other refusals concern one order, such as its names or its rate limit. */
 const accountProblems: ReadonlySet<string> = new Set(['unauthorized', 'externalAccountRequired', 'userActionRequired'])
@@ -26,7 +26,7 @@ export class AcmeContacts {
     else this.#providers.of(provider).failed(Date.now(), result.reason)
   }
 
-  dependencies(document: ConfigurationDocument): Dependency[] {
+  dependencies(revision: Revision): Dependency[] {
     const entries = (
       kind: Dependency['kind'],
       records: ContactRecords,
@@ -36,7 +36,7 @@ export class AcmeContacts {
       const names = list?.map(({ name }) => name) ?? []
       records.retain(names)
       const sitesOf = (name: string): string[] =>
-        [...plansOf(document).values()].flatMap((plan) => (nameIn(plan) === name ? plan.hosts : []))
+        [...plansOf(revision).values()].flatMap((plan) => (nameIn(plan) === name ? plan.hosts : []))
       return names.map((name) => ({
         kind,
         name,
@@ -46,8 +46,8 @@ export class AcmeContacts {
       }))
     }
     return [
-      ...entries('acme', this.#accounts, document.acme?.accounts, ({ account }) => account.name),
-      ...entries('dns-provider', this.#providers, document.acme?.dnsProviders, ({ provider }) => provider?.name),
+      ...entries('acme', this.#accounts, revision.stored.acme?.accounts, ({ account }) => account.name),
+      ...entries('dns-provider', this.#providers, revision.stored.acme?.dnsProviders, ({ provider }) => provider?.name),
     ]
   }
 }

@@ -31,7 +31,7 @@ export class AcmeManager {
     this.#accounts = new Accounts(environment)
     const { records } = environment
     this.#rotation = new Rotation(
-      () => new Set([...plansOf(records.state().document).keys(), ...records.names('certificate')]),
+      () => new Set([...plansOf(records.state().active).keys(), ...records.names('certificate')]),
     )
   }
 
@@ -42,7 +42,7 @@ export class AcmeManager {
   /** Call every second, on every node. Never waits for a CA. */
   tick(): void {
     const { records, leads, nowEpochMs } = this.#environment
-    const plans = plansOf(records.state().document)
+    const plans = plansOf(records.state().active)
     for (const [name, { plan, abort }] of this.#jobs)
       if (!leads() || plan?.settingsDigest !== plans.get(name)?.settingsDigest) abort.abort()
     if (!leads()) return

@@ -16,7 +16,6 @@ import { standingOf } from './schedule.ts'
 import { commit, Interrupted, type Session } from './session.ts'
 import { failure } from './protocol/failures.ts'
 import { clientUsageFault, lacksClientAuth } from '../../../traffic/certificates/client-usage.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 export interface OrderContext {
   readonly session: Session
@@ -203,7 +202,7 @@ async function store({ session, plan, client, account }: OrderContext, order: Or
   const { stored, validity, origin: current, isBlocked } = standingOf(plan, records, environment.nowEpochMs())
   if (isBlocked) throw new Interrupted()
   if (current?.orderUrl === orderUrl) return undefined
-  const unfit = clientUsageFault(expandSites(records.state().document), name, chain)
+  const unfit = clientUsageFault(records.state().active.expanded, name, chain)
   if (unfit !== undefined && stored?.kind === 'key-pair' && validity !== undefined && !lacksClientAuth(stored.chain)) {
     // The failure raises an alarm while the pool still works. Listeners need the renewal before the expiry.
     const marginMs = (validity.notAfterEpochMs - validity.notBeforeEpochMs) / 10

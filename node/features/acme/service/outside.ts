@@ -28,7 +28,7 @@ export function createOutside({ state, sealer }: AcmeRecords, contacts: AcmeCont
     return stored.certificates
   }
   const networkOf = async (signal: AbortSignal): Promise<DnsNetwork> => {
-    const configured = state().document.dns?.resolvers ?? []
+    const configured = state().active.stored.dns?.resolvers ?? []
     return { resolvers: configured.length > 0 ? configured : (await system.read()).servers, allowed, signal }
   }
   return {

@@ -2,11 +2,9 @@
 import { createHash } from 'node:crypto'
 import { activeChallengeOf, challengeProtocols, chosen, usesOwnZones } from '../rules.ts'
 import type { AcmeAccount, AcmeCertificate, AcmeChallengeType, AcmeDnsProvider } from '../schema.ts'
-import { effectiveDocument } from '../../../config/expansion/effective.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { canonicalName } from '../../../config/values/zone-name.ts'
 import { addressesOf } from '../../../config/values/listener-address.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 /** The digests are computed on first use, so that a new revision does not hash every certificate at once. */
 export class Plan {
@@ -20,14 +18,15 @@ export class Plan {
   readonly challenge: AcmeChallengeType
   /** Only for DNS-01 outside the zones of `gslb`. */
   readonly provider: AcmeDnsProvider | undefined
-  readonly #document: ConfigurationDocument
+  readonly #revision: Revision
   #certificateDigest: string | undefined
   #orderDigest: string | undefined
   #settingsDigest: string | undefined
 
-  constructor(certificate: AcmeCertificate, document: ConfigurationDocument) {
+  constructor(certificate: AcmeCertificate, revision: Revision) {
+    const document = revision.expanded
     const { accounts, dnsProviders } = document.acme!
-    this.#document = document
+    this.#revision = revision
     this.name = certificate.name
     this.hosts = certificate.hosts
     this.keyType = certificate.keyType
@@ -66,19 +65,19 @@ export class Plan {
 
   /** Where the CA can reach the challenge. A change ends the backoff, but not a `Retry-After`. */
   get listenersDigest(): string {
-    return this.provider === undefined ? listenersDigestOf(this.#document, challengeProtocols[this.challenge]) : ''
+    return this.provider === undefined ? listenersDigestOf(this.#revision, challengeProtocols[this.challenge]) : ''
   }
 }
 
-const listenersDigests = new WeakMap<ConfigurationDocument, Map<string, string>>()
+const listenersDigests = (): Map<string, string> => new Map()
 
 /** Leaves out routes and `deny`, which programs change often: each change would cause more failed validations. */
-function listenersDigestOf(document: ConfigurationDocument, protocol: string): string {
-  const byProtocol = listenersDigests.getOrInsertComputed(document, () => new Map())
+function listenersDigestOf(revision: Revision, protocol: string): string {
+  const byProtocol = revision.index(listenersDigests)
   if (!byProtocol.has(protocol)) {
-    const endpoints = effectiveDocument(document)
-      .listeners.filter((listener) => listener.protocol === protocol)
-      .flatMap((one) => addressesOf(one, document).map((address) => [address, one.port, one.allow]))
+    const endpoints = revision.effective.listeners
+      .filter((listener) => listener.protocol === protocol)
+      .flatMap((one) => addressesOf(one, revision.effective).map((address) => [address, one.port, one.allow]))
     byProtocol.set(protocol, digest(endpoints))
   }
   return byProtocol.get(protocol)!
@@ -95,16 +94,8 @@ export function accountIdOf({ name, directory, externalAccount }: AcmeAccount): 
   return `${name}/${digest(directory, externalAccount?.keyId)}`
 }
 
-const known = new WeakMap<ConfigurationDocument, ReadonlyMap<string, Plan>>()
+const makePlans = (revision: Revision): ReadonlyMap<string, Plan> =>
+  new Map(revision.expanded.acme?.certificates.map((one) => [one.name, new Plan(one, revision)]))
 
 /** By name, with the orders of sites. The document must be valid. */
-export function plansOf(stored: ConfigurationDocument): ReadonlyMap<string, Plan> {
-  const document = expandSites(stored)
-  const before = known.get(document)
-  if (before !== undefined) return before
-  const plans = new Map(
-    document.acme?.certificates.map((certificate) => [certificate.name, new Plan(certificate, document)]),
-  )
-  known.set(document, plans)
-  return plans
-}
+export const plansOf = (revision: Revision): ReadonlyMap<string, Plan> => revision.index(makePlans)

@@ -16,7 +16,6 @@ import { areVipsHeld, holdsVip, nodesBehind } from './serving.ts'
 import type { Session } from './session.ts'
 import { failure } from './protocol/failures.ts'
 import { canonicalName, isInZone } from '../../../config/values/zone-name.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 
 export interface Proof {
   readonly host: string
@@ -73,8 +72,8 @@ async function presentOnNodes(session: Session, plan: Plan, proofs: readonly Pro
     }
     await session.save({ order: { ...order, challenges: { http, alpn, ...(plan.challenge === 'dns-01' && { dns }) } } })
   }
-  const { revision, document: stored } = environment.records.state()
-  const document = expandSites(stored)
+  const { revision, active } = environment.records.state()
+  const document = active.expanded
   for (let waitedMs = 0; ; waitedMs += reportPollMs) {
     const reports = environment.reports()
     const behind = nodesBehind(reports, { index: session.version, revision })
@@ -144,7 +143,7 @@ async function presentInDns(
 /** Removes the TXT records of finished orders. A failure is retried later, for about 17 hours in total. */
 export async function removeTxt(session: Session): Promise<void> {
   const { environment, record } = session
-  const providers = environment.records.state().document.acme?.dnsProviders ?? []
+  const providers = environment.records.state().active.stored.acme?.dnsProviders ?? []
   const left: PublishedTxt[] = []
   const causes = new Map<string, string>()
   for (const txt of record.txt ?? []) {

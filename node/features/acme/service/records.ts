@@ -9,7 +9,7 @@ import type { TxtRecord } from './dns/types.ts'
 import type { RenewalWindow } from './protocol/types.ts'
 
 /** The part of the replicated state that ACME reads. */
-export type AcmeState = Pick<ClusterState, 'document' | 'revision' | 'appliedIndex' | 'certificate' | 'records'>
+export type AcmeState = Pick<ClusterState, 'active' | 'revision' | 'appliedIndex' | 'certificate' | 'records'>
 
 export interface AccountRecord {
   readonly keyPem: string

@@ -62,12 +62,12 @@ export class AcmeService implements Service {
   }
 
   renewalDue(kind: string, name: string): number | undefined {
-    const plan = kind === 'certificate' ? plansOf(this.#cluster.state().document).get(name) : undefined
+    const plan = kind === 'certificate' ? plansOf(this.#cluster.state().active).get(name) : undefined
     return plan && standingOf(plan, this.#records, Date.now()).renewal?.atEpochMs
   }
 
   dependencies(): Dependency[] {
-    return this.#contacts.dependencies(this.#cluster.state().document)
+    return this.#contacts.dependencies(this.#cluster.state().active)
   }
 
   report(): Partial<NodeReport> {

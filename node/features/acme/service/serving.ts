@@ -1,5 +1,5 @@
 /** Whether the CA would reach a node that has the challenges. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import type { NodeReport } from '../../../observe/report.ts'
 import { vipListeners } from '../../../config/schema/vip-listeners.ts'
 
@@ -28,7 +28,7 @@ export const holdsVip = ({ vips }: ServingReport): boolean => vips.some(({ state
  */
 export function areVipsHeld(
   reports: readonly ServingReport[],
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   protocol: 'http' | 'https' | 'dns',
 ): boolean {
   const held = new Set(

@@ -34,7 +34,7 @@ export function statusOf(plan: Plan, records: AcmeRecords, nowEpochMs: number): 
 }
 
 export function statusOfAll(records: AcmeRecords, nowEpochMs: number): Promise<ManagedCertificate[]> {
-  return inSlices(mapSteps(plansOf(records.state().document).values(), (plan) => statusOf(plan, records, nowEpochMs)))
+  return inSlices(mapSteps(plansOf(records.state().active).values(), (plan) => statusOf(plan, records, nowEpochMs)))
 }
 
 function stateOf(standing: Standing, nowEpochMs: number): ManagedCertificate['state'] {
@@ -66,12 +66,12 @@ export class AcmeTroubles {
 
   constructor(records: AcmeRecords) {
     this.#records = records
-    this.#rotation = new Rotation(() => new Set([...plansOf(records.state().document).keys(), ...this.#found.keys()]))
+    this.#rotation = new Rotation(() => new Set([...plansOf(records.state().active).keys(), ...this.#found.keys()]))
   }
 
   /** Checks the next certificates in rotation, and returns the known troubles, the critical ones first. */
   check(nowEpochMs: number): NodeTrouble[] {
-    const plans = plansOf(this.#records.state().document)
+    const plans = plansOf(this.#records.state().active)
     for (const name of this.#rotation.take()) {
       const plan = plans.get(name)
       const trouble = plan && troubleOf(plan, this.#records, nowEpochMs)
@@ -85,7 +85,7 @@ export class AcmeTroubles {
 
 export function acmeMetrics(page: Page, records: AcmeRecords, nowEpochMs: number): void {
   const certificates: ManagedCertificate[] = []
-  page.snapshot(plansOf(records.state().document).values(), (plan) =>
+  page.snapshot(plansOf(records.state().active).values(), (plan) =>
     certificates.push(statusOf(plan, records, nowEpochMs)),
   )
   const rows = page.rows(certificates)

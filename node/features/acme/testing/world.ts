@@ -22,6 +22,7 @@ import type { AcmeClient, Failure, Order, RenewalWindow, Result } from '../servi
 import { AcmeRecords } from '../service/records.ts'
 import type { ServingReport } from '../service/serving.ts'
 import { statusOf } from '../service/status.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 export const reason = (text: string): Message => ({ code: 'test.reason', params: {}, text })
 const actor = { name: 'system', from: '', node: 'n1' }
@@ -42,7 +43,7 @@ export class World {
   readonly store = new CertificateStore()
   readonly records = new AcmeRecords(
     () => ({
-      document: this.#document,
+      active: revisionOf(this.#document),
       revision: 1,
       appliedIndex: this.#index,
       certificate: (name) => this.store.get(name),
@@ -141,7 +142,7 @@ export class World {
   }
 
   status(name = 'shop') {
-    return statusOf(plansOf(this.#document).get(name)!, this.records, this.nowEpochMs)
+    return statusOf(plansOf(revisionOf(this.#document)).get(name)!, this.records, this.nowEpochMs)
   }
 
   get issued(): FakeOrder[] {

@@ -2,7 +2,7 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Group } from '@mantine/core'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ExpandedDocument } from '../../../api/contract/types.ts'
 import { AddButton, RowAction } from '../../../../webui/src/display/Allowed.tsx'
 import { Hint } from '../../../../webui/src/display/Text.tsx'
 import { EditingFor, useEditing } from '../../../../webui/src/draft/document.tsx'
@@ -21,7 +21,7 @@ import {
 import { NameDialog } from '../../../../webui/src/draft/NameDialog.tsx'
 import { ProviderSettings } from './ProviderSettings.tsx'
 
-export function AuthProviders({ document }: { readonly document: ConfigurationDocument }) {
+export function AuthProviders({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('auth')
   const { edit } = useEditing()
   const [type, setType] = useState<ProviderType>('oidc')
@@ -72,7 +72,7 @@ export function AuthProviders({ document }: { readonly document: ConfigurationDo
   )
 }
 
-function Provider({ entry, document }: { readonly entry: ProviderEntry; readonly document: ConfigurationDocument }) {
+function Provider({ entry, document }: { readonly entry: ProviderEntry; readonly document: ExpandedDocument }) {
   const { t } = useTranslation('auth')
   const { t: common } = useTranslation()
   const { edit, editStored, current } = useEditing()

@@ -1,5 +1,5 @@
 /** Edits of authentication providers, and the references to them. Pure. */
-import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
+import type { AnyDocument, ConfigurationDocument, ExpandedDocument } from '../../../api/contract/types.ts'
 import { blankAt, isOn, unlessBlank, type Settings } from '../../../../webui/src/draft/model/filters.ts'
 import { metadataAt, withDefaults } from '../../../../webui/src/draft/model/metadata.ts'
 import { freeName, withOptional } from '../../../../webui/src/draft/model/operations.ts'
@@ -18,17 +18,17 @@ export interface ProviderEntry {
   readonly provider: Provider
 }
 
-export const providersOf = ({ authProviders }: ConfigurationDocument): ProviderEntry[] =>
+export const providersOf = ({ authProviders }: ExpandedDocument): ProviderEntry[] =>
   providerTypes.flatMap((type) =>
     (authProviders?.[type] ?? []).map((provider, at) => ({ type, at, name: provider.name, provider })),
   )
 
 /** Changes the providers of one type. Without any provider, the document has no `authProviders`. */
 export function withProviders(
-  document: ConfigurationDocument,
+  document: AnyDocument,
   type: ProviderType,
   change: (providers: readonly Settings[]) => readonly Settings[],
-): ConfigurationDocument {
+): AnyDocument {
   const all = document.authProviders ?? withDefaults('/authProviders')
   const list = change(all[type] ?? [])
   const isLeftOut = list.length === 0 && metadataAt(`/authProviders/${type}`)?.optional === true
@@ -36,18 +36,18 @@ export function withProviders(
   return withOptional(document, 'authProviders', next as Providers | undefined)
 }
 
-export const freeProviderName = (document: ConfigurationDocument, type: ProviderType): string =>
+export const freeProviderName = (document: ExpandedDocument, type: ProviderType): string =>
   freeName(type === 'signedUrl' ? 'signed-url' : type, providersOf(document))
 
-export const addProvider = (document: ConfigurationDocument, type: ProviderType, name: string): ConfigurationDocument =>
+export const addProvider = (document: AnyDocument, type: ProviderType, name: string): AnyDocument =>
   withProviders(document, type, (list) => [...list, { ...blankAt(`/authProviders/${type}/[]`), name }])
 
 /** Renames a provider together with every `auth` that names it, also one that is turned off. */
 export function renameProvider(
-  document: ConfigurationDocument,
+  document: AnyDocument,
   { type, at, name, provider }: ProviderEntry,
   next: string,
-): ConfigurationDocument {
+): AnyDocument {
   const rename = <Owner extends Filters>(owner: Owner): Owner =>
     owner.auth?.provider === name ? { ...owner, auth: { ...owner.auth, provider: next } } : owner
   return {
@@ -57,7 +57,7 @@ export function renameProvider(
 }
 
 /** The listeners (`web`), routes (`web/api`) and sites that authenticate with the provider. */
-export function usersOfProvider(document: ConfigurationDocument, name: string): string[] {
+export function usersOfProvider(document: ExpandedDocument, name: string): string[] {
   const uses = ({ auth }: Filters): boolean => isOn(auth) && auth?.provider === name
   return document.listeners
     .flatMap((listener) => [

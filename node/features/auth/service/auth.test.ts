@@ -28,6 +28,7 @@ import { KeySet, refetchMs } from './key-set.ts'
 import { algorithmsOf, readKeySet } from './keys.ts'
 import { AuthService } from './service.ts'
 import { Users } from './users.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 const secret = 's'.repeat(32)
 const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' })
@@ -74,7 +75,7 @@ function start(t: ExecutionContext, providers: object, listener: object = {}) {
   }
   const service = new AuthService(testContext({ channels, key: () => randomBytes(32) }))
   t.teardown(() => service.stop())
-  const configure = (next: object): void => service.configure(documentOf(inputOf(next, listener)))
+  const configure = (next: object): void => service.configure(effectiveOf(documentOf(inputOf(next, listener))))
   configure(providers)
   proxy.listener.onUpdate!()
   const open = (request: string): FakeConnection => {

@@ -1,11 +1,11 @@
 /** An authentication provider as an entry of the register, with the sites that need it. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Contact, Dependency } from '../../../observe/dependencies/dependency.ts'
 import { scopeOfProvider } from '../../../observe/dependencies/filter-scope.ts'
 
 /** @param pool where the provider itself runs */
 export function providerDependency(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   kind: Dependency['kind'],
   name: string,
   contact: Contact,

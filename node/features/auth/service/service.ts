@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../../../config/schema/document.ts'
 import { providersOf } from '../schema-providers.ts'
 import type { BasicProvider, JwtProvider, LdapProvider, SignedUrlProvider } from '../schema.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
@@ -62,7 +62,7 @@ export class AuthService implements Service {
   readonly #hasher: Hasher
   /** By worker index. The successor of a worker must not get the result of a check that it did not ask for. */
   readonly #generations = new Map<number, number>()
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #providers: ConfigurationDocument['authProviders']
   #jwt = new Map<string, JwtEntry>()
   #basic = new Map<string, BasicEntry>()
@@ -85,7 +85,7 @@ export class AuthService implements Service {
     }
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const { authProviders: providers } = document
     this.#document = document
     if (providers === this.#providers) return

@@ -1,6 +1,6 @@
 /** The finding for uploads that the disk has not taken. */
 import test from 'ava'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { testContext } from '../../../services/testing/context.ts'
 import { Result, type BufferingState } from '../filter/channel.ts'
 import { BufferingService } from './service.ts'
@@ -10,7 +10,7 @@ function start() {
   let state: BufferingState | undefined
   context.channels.get = () => ({ publish: (next: BufferingState) => (state = next) }) as never
   const service = new BufferingService(context)
-  service.configure({} as ConfigurationDocument)
+  service.configure({} as EffectiveDocument)
   const findingsAfter = (result: keyof typeof Result | undefined, seconds = 1): string => {
     if (result !== undefined) state!.counters[Result[result]]!++
     for (let second = 0; second < seconds; second++) service.everySecond()

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { coded, type Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
@@ -27,7 +27,7 @@ export class BufferingService implements Service {
     this.#context = context
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const { channels, cluster } = this.#context
     const limits = { ...bufferDefaults, ...document.requestBuffers }
     const state = {

@@ -28,6 +28,7 @@ import {
   video,
 } from '../testing/site.ts'
 import { resolveFilters } from '../../../config/filters/resolve.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 test('a hit has the stored fields and body, with Age and Cache-Status', (t) => {
   const site = new Site()
@@ -299,7 +300,7 @@ test('COPY, MOVE and DELETE invalidate what they change, with the contents of co
     ['DELETE /', '', 204, []],
   ] as const) {
     const site = new Site()
-    if (roomy.ok) site.service.configure(roomy.document)
+    if (roomy.ok) site.service.configure(effectiveOf(roomy.document))
     for (const target of targets) site.fill(target)
     site.send(line, `Destination: ${destination}`)
     site.respond([], '', status)
@@ -670,7 +671,7 @@ test('near the memory limit the cache stops growing; shrinking frees its pages, 
   const site = new Site()
   const { service } = site
   const checked = validateDocument(documentOf({}, { cacheStore: { maxBytes: 64 * mebibyte } }))
-  if (checked.ok) service.configure(checked.document)
+  if (checked.ok) service.configure(effectiveOf(checked.document))
   const usedMiBAfter = (prefix: string, roomMiB: number, nowMs: number): number => {
     service.limitGrowth(roomMiB * mebibyte, nowMs)
     for (let i = 0; i < 120; i++) site.fill(`/${prefix}/${i}`, [fresh], video)

@@ -2,12 +2,12 @@
  * A pool that leaves service often returns with another version of the application, as in blue-green deployments and
  * repeated canaries. Its entries must not return with it. Pure.
  */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 
 /** Whether a route or listener sends requests to each pool, by name. */
 export type PoolsInService = ReadonlyMap<string, boolean>
 
-export function poolsInService({ pools, listeners }: ConfigurationDocument): PoolsInService {
+export function poolsInService({ pools, listeners }: EffectiveDocument): PoolsInService {
   const result = new Map(pools.map(({ name }) => [name, false]))
   for (const listener of listeners) {
     if (listener.pool !== undefined) result.set(listener.pool, true)

@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { totalmem } from 'node:os'
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises'
 import type { Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
 import { cacheLimitsOf, limitsWithin, poolTag } from '../values.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
@@ -81,7 +81,7 @@ export class CacheService implements Service {
     context.peers.listen('cache-removed', (_from, id) => this.removedBy(String(id)))
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const uses = usesOf(document, 'cache')
     this.#limits = limitsWithin(cacheLimitsOf(document.cacheStore), totalmem())
     const keys = new Map(uses.map(({ settings: { key } }) => [JSON.stringify(key), key]))

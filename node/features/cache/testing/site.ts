@@ -8,6 +8,7 @@ import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/f
 import { testContext } from '../../../services/testing/context.ts'
 import { purgeEverything, type Purge } from '../service/purge-log.ts'
 import { CacheService } from '../service/service.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 export const fresh = 'Cache-Control: max-age=600'
 export const expired = ['Cache-Control: max-age=10', 'Age: 20', 'ETag: "v1"']
@@ -48,7 +49,7 @@ export class Site {
     this.proxy =
       filter === undefined ? new FakeProxy(input) : new FakeProxy(documentOf({ cache: { enabled: false } }), [filter])
     this.service = new CacheService(testContext({ channels: this.channels }))
-    this.service.configure(checked.document)
+    this.service.configure(effectiveOf(checked.document))
   }
 
   get forwarded(): number {

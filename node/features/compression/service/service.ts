@@ -1,5 +1,5 @@
 /** Gives the workers shared counters for compression, and reports them as metrics. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
@@ -14,7 +14,7 @@ export class CompressionService implements Service {
     this.#channel = channels.get('compression')
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     if (this.#counters !== undefined || usesOf(document, 'compression').length === 0) return
     const bytes = this.#channel.workers * countersPerWorker * Float64Array.BYTES_PER_ELEMENT
     this.#counters = new Float64Array(new SharedArrayBuffer(bytes))

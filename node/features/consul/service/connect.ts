@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { causeOf, coded, messageAt, type Message } from '../../../../messages/message.ts'
 import { resultKey } from '../../../config/rules/discovery.ts'
 import type { DiscoverySource } from '../../../config/schema/discovery.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { same } from '../../../config/values/same.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
@@ -41,7 +41,7 @@ export class Connect {
     this.stateChanged()
   }
 
-  configure({ pools, discovery }: ConfigurationDocument): Promise<void> {
+  configure({ pools, discovery }: EffectiveDocument): Promise<void> {
     this.#sources = pools.flatMap(({ name: pool, discover = [] }) =>
       discover
         .filter(({ connect }) => connect === true)

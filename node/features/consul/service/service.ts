@@ -1,7 +1,7 @@
 /** Provides the Consul source. The code of Consul Connect is loaded when the first source uses it. */
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import { meshDeadlines } from './mesh-status.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Sources } from '../../../traffic/discovery/source/source.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
@@ -27,7 +27,7 @@ export class ConsulService implements Service {
   })
 
   /** The node waits for this hook, so after a start it has its stored certificates before it becomes ready. */
-  async listen(document: ConfigurationDocument): Promise<void> {
+  async listen(document: EffectiveDocument): Promise<void> {
     if (document.pools.some(({ discover }) => discover?.some(({ connect }) => connect === true))) await this.#load()
     await this.#connect?.configure(document)
   }

@@ -12,7 +12,7 @@ import type { Service, ServiceContext } from '../../../services/context.ts'
 import { SharedEvents } from '../../../services/shared-events.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { defaultRetentionDays, maxRetentionDays } from '../values.ts'
 import { RecordFile } from './record-file.ts'
 import type { Explanation, RefusalFilter, RefusalsView } from './views.ts'
@@ -37,7 +37,7 @@ export class ExplainService implements Service {
   readonly #counts = { recorded: 0, skipped: 0 }
   /** `haechi run` has no data directory. */
   #file: RecordFile | undefined
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
 
   constructor(context: ServiceContext) {
     this.#context = context
@@ -69,7 +69,7 @@ export class ExplainService implements Service {
     if (cluster !== undefined) loadCheck().catch(() => undefined)
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     this.#document = document
   }
 

@@ -14,6 +14,7 @@ import type { NodeReport } from '../../../observe/report.ts'
 import { stepMs, stepsPerDay } from './series.ts'
 import { ForecastService } from './service.ts'
 import { writeHistoryFile } from '../testing/history-file.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const validated = validateDocument({
   haechi: 1,
@@ -72,7 +73,7 @@ test('shed requests count as demand, and the pool’s own history keeps only the
 
   const history = await open()
   const nowEpochMs = startEpochMs + stepMs
-  const cluster = { history, state: () => ({ document }) }
+  const cluster = { history, state: () => ({ active: revisionOf(document) }) }
   const forecasts = new ForecastService({ nodeId: 'n1', log: () => undefined, cluster }, () => nowEpochMs)
   const view = await forecasts.view('web')
   t.deepEqual(view?.forecast?.recorded.slice(-2), [100, 400])

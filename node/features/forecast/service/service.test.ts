@@ -5,6 +5,7 @@ import { metricsOf } from '../../../services/testing/metrics.ts'
 import { stepMs } from './series.ts'
 import { ForecastService } from './service.ts'
 import { generatedLoad } from '../testing/generated.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const forecast = { requestsPerSecondPerMember: 100, headroomPercent: 20, leadTime: '30m', minMembers: 1 }
 
@@ -12,7 +13,7 @@ function setUp() {
   const world = { nowEpochMs: 2_000_000 * stepMs, reads: [] as string[], errors: [] as string[], isBroken: false }
   const pools = [...['a', 'b', 'c', 'new'].map((name) => ({ name, forecast })), { name: 'plain' }]
   const cluster = {
-    state: () => ({ document: { pools } }),
+    state: () => ({ active: revisionOf({ pools }) }),
     history: {
       has: (series) => series.startsWith('pool/') && series !== 'pool/new',
       read: async (series) => {

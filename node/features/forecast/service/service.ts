@@ -2,7 +2,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { DiskStalledError } from '../../../base/disk/disk.ts'
 import type { Pool } from '../../../config/schema/document.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { minutesKeptMs } from '../../../observe/history/series.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
@@ -60,7 +59,7 @@ export class ForecastService implements Service {
   }
 
   #pools(): readonly ForecastPool[] {
-    return expandSites(this.#context.cluster.state().document).pools
+    return this.#context.cluster.state().active.expanded.pools
   }
 
   #step(): number {

@@ -1,5 +1,5 @@
 /** Keeps the databases that the document names in shared memory, once per node, and looks up addresses for the API. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { GeoDatabase } from '../../../traffic/proxy/geo/database.ts'
 import { Locator, type GeoChannel, type GeoMemory } from '../../../traffic/proxy/geo/locator.ts'
@@ -33,7 +33,7 @@ export class GeoService implements Service {
     return this.#loaded.country?.memory
   }
 
-  configure({ geoDatabases = {} }: ConfigurationDocument): void {
+  configure({ geoDatabases = {} }: EffectiveDocument): void {
     this.#names = geoDatabases
     this.#update()
   }

@@ -2,7 +2,7 @@
 import { useTranslation } from 'react-i18next'
 import { Button, SegmentedControl, Text } from '@mantine/core'
 import { Link, useLocation } from 'wouter'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ExpandedDocument } from '../../../api/contract/types.ts'
 import type { GslbView } from '../api-schemas.ts'
 import { useGet } from '../../../../webui/src/api/queries.ts'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../../../webui/src/display/Panel.tsx'
@@ -47,7 +47,7 @@ export function GslbPage() {
   )
 }
 
-function MissingListener({ document }: { readonly document: ConfigurationDocument }) {
+function MissingListener({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('gslb')
   if (gslbOf(document).zones.length === 0 || document.listeners.some(({ protocol }) => protocol === 'dns')) return null
   return (
@@ -91,7 +91,7 @@ function GslbStatus() {
   )
 }
 
-function GslbSettings({ document }: { readonly document: ConfigurationDocument }) {
+function GslbSettings({ document }: { readonly document: ExpandedDocument }) {
   const { edit, problems } = useEditing()
   const onChange = (field: string, next: Gslb) => edit(field, (old) => withGslb(old, next))
   const editor = { pointer: '/gslb', value: gslbOf(document), onChange }

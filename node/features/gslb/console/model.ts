@@ -1,5 +1,5 @@
 /** Edits of the `gslb` section, and the references inside it. Pure. */
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { AnyDocument, ConfigurationDocument } from '../../../api/contract/types.ts'
 import { sameValue } from '../../../../webui/src/draft/model/difference.ts'
 import { withDefaults } from '../../../../webui/src/draft/model/metadata.ts'
 import { freeName, withOptional } from '../../../../webui/src/draft/model/operations.ts'
@@ -10,10 +10,10 @@ export type Zone = Gslb['zones'][number]
 export type BalancedName = Zone['names'][number]
 export type Target = BalancedName['targets'][number]
 
-export const gslbOf = (document: ConfigurationDocument): Gslb => document.gslb ?? withDefaults('/gslb')
+export const gslbOf = (document: AnyDocument): Gslb => document.gslb ?? withDefaults('/gslb')
 
 /** The document has no `gslb` while the section is empty. */
-export const withGslb = (document: ConfigurationDocument, gslb: Gslb): ConfigurationDocument =>
+export const withGslb = (document: AnyDocument, gslb: Gslb): AnyDocument =>
   withOptional(document, 'gslb', sameValue(gslb, withDefaults('/gslb')) ? undefined : gslb)
 
 export const newZone = (): Zone => withDefaults('/gslb/zones/[]', { name: '', nameServers: [] })

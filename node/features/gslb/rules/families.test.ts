@@ -1,6 +1,7 @@
 import test from 'ava'
 import { warningsOf } from '../../../config/submission/submission.ts'
 import { validateInput } from '../../../config/typed.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 function warningsFor(...targets: (readonly [site: string, address: string])[]): string[] {
   const names = [{ name: 'www', targets: targets.map(([site, address]) => ({ site, address, listener: 'web' })) }]
@@ -15,7 +16,7 @@ function warningsFor(...targets: (readonly [site: string, address: string])[]): 
     },
   })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
-  return warningsOf(result.document).map(({ field, message }) => `${field}: ${message}`)
+  return warningsOf(revisionOf(result.document)).map(({ field, message }) => `${field}: ${message}`)
 }
 
 test('a site with only IPv6 targets gets a warning if the name also serves IPv4', (t) => {

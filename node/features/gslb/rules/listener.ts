@@ -3,7 +3,7 @@ import { gslbMessages } from '../messages/en.ts'
 import { rulesMessages } from '../../../../messages/en/rules.ts'
 import { isGiven } from '../../../config/schema/base/parts.ts'
 import type { ProblemList } from '../../../config/schema/complete.ts'
-import { Listener, type ConfigurationDocument } from '../../../config/schema/document.ts'
+import { Listener, type ExpandedDocument } from '../../../config/schema/document.ts'
 
 /** Without the fields that other rules refuse for every protocol that does not use them. */
 const unused = [
@@ -22,7 +22,7 @@ const unused = [
   'tunnelTimeout',
 ] as const
 
-export function checkDnsListeners({ listeners, gslb }: ConfigurationDocument, out: ProblemList): void {
+export function checkDnsListeners({ listeners, gslb }: ExpandedDocument, out: ProblemList): void {
   for (const [index, listener] of listeners.entries()) {
     if (listener.protocol !== 'dns') continue
     const field = `/listeners/${index}`

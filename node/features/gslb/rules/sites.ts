@@ -2,7 +2,7 @@
 import { gslbMessages } from '../messages/en.ts'
 import { rulesMessages } from '../../../../messages/en/rules.ts'
 import type { ProblemList } from '../../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import type { Gslb } from '../schema.ts'
 import { kindOf } from '../../../config/values/address.ts'
 import { addressKinds, unknownName } from '../../../config/rules/wording.ts'
@@ -19,7 +19,7 @@ export function checkHostAddress(address: string, field: string, out: ProblemLis
 
 export function checkSites(
   { site, secret, previousSecret, sites }: Gslb,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   out: ProblemList,
 ): void {
   const names = sites.map(({ name }) => name)

@@ -3,7 +3,7 @@ import { gslbMessages } from '../messages/en.ts'
 import { geoMessages } from '../../geo/exports.ts'
 import { rulesMessages } from '../../../../messages/en/rules.ts'
 import type { ProblemList } from '../../../config/schema/complete.ts'
-import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Pool } from '../../../config/schema/document.ts'
 import type { GslbName, GslbTarget } from '../schema.ts'
 import { checkNetwork } from '../../../config/values/cidr.ts'
 import { countryCodes } from '../../../config/values/countries.ts'
@@ -13,7 +13,7 @@ import { checkHostAddress } from './sites.ts'
 
 const selectors = { countries: 'geo', continents: 'geo', sources: 'networks' } as const
 
-export function checkTargets(name: GslbName, field: string, document: ConfigurationDocument, out: ProblemList): void {
+export function checkTargets(name: GslbName, field: string, document: ExpandedDocument, out: ProblemList): void {
   const { policy, targets, healthCheck } = name
   if (policy === 'geo' && document.geoDatabases?.country === undefined)
     out.add(`${field}/policy`, geoMessages.needsDatabase({ database: 'country' }))
@@ -36,7 +36,7 @@ function checkHealthSource(
   { site, listener, port }: GslbTarget,
   { policy, healthCheck }: GslbName,
   at: string,
-  { gslb, listeners }: ConfigurationDocument,
+  { gslb, listeners }: ExpandedDocument,
   out: ProblemList,
 ): void {
   if (site === undefined) {

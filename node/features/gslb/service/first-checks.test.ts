@@ -9,6 +9,7 @@ import { Zones } from './zones/zones.ts'
 import { FirstChecks, maxCheckingMs } from './first-checks.ts'
 import { LocalListeners, type NodeTraffic } from './local-listeners.ts'
 import { siteService } from '../testing/service.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 const [own, other, plain, backup] = ['127.32.91.1', '127.32.91.2', '127.32.91.3', '127.32.91.4'] as const
 const port = await freePort()
@@ -55,13 +56,13 @@ test('a node that has just started returns the unchecked primary, with a TTL of 
   const recordsOf = (name: string) =>
     new Zones(service.state).resolve(`${name}.example.test`, 'A', { address: own }).choices[0]?.answers
   // Nothing is awaited, so no report and no probe can have a result.
-  service.configure(document)
+  service.configure(effectiveOf(document))
   for (const [name, data] of Object.entries({ own, other, plain }))
     t.deepEqual(recordsOf(name), [{ name: `${name}.example.test`, type: 'A', ttl: 1, data }])
   t.like(service.sites(), [{ isChecking: false }, { isChecking: true }])
 
   reports = [node('up')]
-  service.configure(documentWith('drain'))
+  service.configure(effectiveOf(documentWith('drain')))
   t.like(recordsOf('own'), [{ data: own, ttl: 30 }], 'a result restores the TTL')
   t.like(recordsOf('other'), [{ data: backup }], 'a drain needs no check')
 })

@@ -10,6 +10,7 @@ import { prefixOf } from './sites/client-prefix.ts'
 import { testSecret, testZone, validDocument } from '../testing/documents.ts'
 import { siteService } from '../testing/service.ts'
 import { until } from '../../../../testing/until.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 mock.timers.enable({ apis: ['setInterval'] })
 
@@ -45,7 +46,7 @@ async function startSite(t: ExecutionContext, site: keyof typeof addresses, rtts
   }
   const service = siteService(site, () => [report], sample)
   t.teardown(() => service.stop())
-  service.configure(document)
+  service.configure(effectiveOf(document))
   await service.listen(document)
   return { service, document }
 }

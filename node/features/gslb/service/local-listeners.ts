@@ -1,6 +1,6 @@
 /** Whether this site's listeners can serve clients, from its nodes' reports. Pure, apart from the times it keeps. */
 import { allPoolsOfListener } from '../../../observe/usage/serving-pools.ts'
-import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Listener } from '../../../config/schema/document.ts'
 import type { ListenerCounters, MemberCounters } from '../../../observe/counters.ts'
 import { disabledListenersOf, isDisabled } from '../../../config/schema/effective.ts'
 import type { ListenerReport } from './sites/types.ts'
@@ -35,7 +35,7 @@ export class LocalListeners {
   }
 
   /** @param nowMs of a monotonic clock */
-  report(document: ConfigurationDocument, nodes: readonly NodeTraffic[], nowMs: number): ListenerReport[] {
+  report(document: EffectiveDocument, nodes: readonly NodeTraffic[], nowMs: number): ListenerReport[] {
     const members = Map.groupBy(nodes.find(({ id }) => id === this.#nodeId)?.members ?? [], ({ pool }) => pool)
     const inMaintenance = new Set(document.pools.filter((pool) => pool.maintenance?.enabled).map(({ name }) => name))
     const empty = new Set(
@@ -106,7 +106,7 @@ export class LocalListeners {
  * VIP that its targets name. If they name none, as behind NAT, any of its VIPs will do, and so will clients on the node's
  * own addresses.
  */
-function servingTests(document: ConfigurationDocument, nodes: readonly NodeTraffic[]) {
+function servingTests(document: EffectiveDocument, nodes: readonly NodeTraffic[]) {
   const held = new Map(
     nodes.map(({ id, vips }) => [
       id,

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { gslbMessages } from '../messages/en.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Gslb } from '../schema.ts'
 import { same } from '../../../config/values/same.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
@@ -43,7 +43,7 @@ export class GslbService implements Service {
   #gslb: Gslb | undefined
   #vips: ConfigurationDocument['vips'] = []
   /** After the first `listen`, with the listeners that the proxy does not get. */
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #sites: Sites | undefined
   #server: DnsServer<ZoneState> | undefined
   #targets: readonly NamedTarget[] = []
@@ -72,7 +72,7 @@ export class GslbService implements Service {
     return this.#state
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const { gslb, vips } = document
     // Other sites can ask for a report before `listen`, and take a listener that is missing from it as down.
     this.#document ??= document
@@ -109,7 +109,7 @@ export class GslbService implements Service {
   }
 
   /** Opens and closes the `dns` listeners. */
-  async listen(document: ConfigurationDocument, held?: readonly string[]): Promise<void> {
+  async listen(document: EffectiveDocument, held?: readonly string[]): Promise<void> {
     this.#document = document
     this.#sites?.refresh()
     this.#publish()

@@ -1,5 +1,5 @@
 /** Maps the document to the settings of the DNS server and of the exchange between sites. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { defaultResponsesPerSecond, type Gslb } from '../schema.ts'
 import { ownerName } from '../../../config/values/zone-name.ts'
 import { buildAddressSet, type AddressSetData } from '../../../traffic/proxy/shared/address-set.ts'
@@ -16,7 +16,7 @@ export interface NamedTarget extends TargetSettings {
 /** Every second limited response is sent truncated, as BIND, NSD and Knot do. */
 const slip = 2
 
-export function dnsListenersOf({ listeners, vips, accessLists = [] }: ConfigurationDocument): DnsListenerSettings[] {
+export function dnsListenersOf({ listeners, vips, accessLists = [] }: EffectiveDocument): DnsListenerSettings[] {
   const setsOf = (names: readonly string[] = []): AddressSetData[] =>
     accessLists.filter(({ name }) => names.includes(name)).map(({ prefixes }) => buildAddressSet(prefixes))
   return listeners

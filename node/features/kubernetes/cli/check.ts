@@ -11,6 +11,7 @@ import type { Target } from '../service/check/target.ts'
 import { createClient } from '../service/client/client.ts'
 import { readKubeconfig, type KubeconfigOptions } from './kubeconfig.ts'
 import { readManifests } from './manifests.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 export interface CheckOptions extends KubeconfigOptions {
   readonly live?: boolean
@@ -77,7 +78,7 @@ async function targetOf({ config, connection }: CheckOptions, terminal: Terminal
   const names = controllersOf(document)
   const name = connection ?? (names.length === 1 ? names[0]! : '')
   const settings = document.discovery?.kubernetes.find((one) => one.name === name)?.controller
-  if (settings !== undefined) return { document, connection: name, settings }
+  if (settings !== undefined) return { active: new Revision(document), connection: name, settings }
   throw new Failure(
     `select a controller of ${config.join(', ')} with --connection; it has ${names.join(', ') || 'none'}`,
     exit.usage,

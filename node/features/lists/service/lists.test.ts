@@ -9,6 +9,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
 import { checkCoverage, readAddresses } from './addresses.ts'
 import { mergedLists, verifiedLists } from './revocations.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const x509 = await import('@peculiar/x509')
 const [v4, v6] = ['192.0.2.0/24', '2001:db8::/32']
@@ -89,7 +90,7 @@ test('a source needs https for addresses, and a cluster', (t) => {
     t.notRegex(JSON.stringify(using(url)), /hunter2/)
   }
   const valid = using('https://cdn.example/')
-  t.like(valid.ok && standaloneErrors(valid.document), [{ field: '/listSources' }])
+  t.like(valid.ok && standaloneErrors(revisionOf(valid.document)), [{ field: '/listSources' }])
 })
 
 test('`serverAuthority` needs an https URL, and makes its certificate used', (t) => {

@@ -15,6 +15,7 @@ import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
 import { revocationCheckOf } from '../../../base/x509/revocation-check.ts'
 import { ListService } from './service.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const [v4, v6] = ['192.0.2.0/24', '2001:db8::/32']
 
@@ -32,7 +33,14 @@ async function setUp(t: ExecutionContext, respond: (response: ServerResponse, pa
     mock.timers.reset()
   })
   const [budgets, tables] = [new Budgets(), emptyRecords()]
-  const state = { document: {}, records: (table) => tables[table], certificate: () => undefined }
+  const state = {
+    document: {},
+    get active() {
+      return revisionOf(this.document)
+    },
+    records: (table) => tables[table],
+    certificate: () => undefined,
+  }
   let index = 0
   const submit = async ({ writes = [], revocations }) => {
     if (revocations !== undefined) {

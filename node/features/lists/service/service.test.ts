@@ -11,6 +11,7 @@ import { copyKeyOf, originOf, withListCopies } from '../../../state/list-copies.
 import { emptyRecords } from '../../../state/records.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
 import { ListService } from './service.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const documentOf = (name: string, url: string) =>
   validateDocument({
@@ -35,7 +36,7 @@ function copyFor({ listSources: [source] }, network: string, more: object = {}) 
 function stateOf(document, ...copies: object[]) {
   const tables = emptyRecords()
   tables.lists.write(copies, 1)
-  return { document, records: (table) => tables[table], certificate: () => undefined }
+  return { active: revisionOf(document), document, records: (table) => tables[table], certificate: () => undefined }
 }
 
 test('bug: a restore brings its copy although a list of that name has other URLs', (t) => {
@@ -44,15 +45,15 @@ test('bug: a restore brings its copy although a list of that name has other URLs
     const state = stateOf(held, copyFor(held, '192.0.2.0/24', more))
     const { records } = planRecords({ lists: [copyFor(saved, '198.51.100.0/24')] }, state, undefined, 0)
     state.records('lists').write(records.lists ?? [], 2)
-    t.deepEqual(withListCopies(saved, state).accessLists[0].prefixes, ['198.51.100.0/24'])
+    t.deepEqual(withListCopies(revisionOf(saved), state).expanded.accessLists[0].prefixes, ['198.51.100.0/24'])
   }
 })
 
 test('bug: new URLs cannot empty a deny list that still has the copy of its former name', (t) => {
   const copy = copyFor(documentOf('old', 'https://a.test/'), '192.0.2.0/24', { removedEpochMs: 1 })
   const state = stateOf(documentOf('new', 'https://a.test/'), copy)
-  t.deepEqual(missingLists(state.document, state), [])
-  t.like(missingLists(documentOf('new', 'https://b.test/'), state), [{ field: '/listSources/0' }])
+  t.deepEqual(missingLists(revisionOf(state.document), state), [])
+  t.like(missingLists(revisionOf(documentOf('new', 'https://b.test/')), state), [{ field: '/listSources/0' }])
 })
 
 test('bug: an older date fails only a different list, and the failure shows no path or query', async (t) => {

@@ -16,7 +16,6 @@ import { recordLimits } from '../../../state/records.ts'
 import { listsMessages } from '../messages/en.ts'
 import type { ListSource } from '../schema.ts'
 import { actionOfList } from '../../../config/access-list-file.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { checkCoverage, readAddresses } from './addresses.ts'
 import { download, type Download, DownloadFailure } from './download.ts'
 import { firstRetryMs, intervalOf, maxRetryMs, Publishers } from './publishers.ts'
@@ -92,11 +91,12 @@ export class ListService implements Service {
   }
 
   dependencies(): Dependency[] {
-    const document = expandSites(this.#context.cluster.state().document)
+    const { active } = this.#context.cluster.state()
+    const document = active.expanded
     return (document.listSources ?? []).map((source) => ({
       kind: 'list-url',
       name: copyKeyOf(source),
-      affects: () => scopeOfFields(document, fieldsUsingList(document, source)),
+      affects: () => scopeOfFields(active, document, fieldsUsingList(document, source)),
       contact: this.#jobs.get(copyKeyOf(source))?.contact,
     }))
   }
@@ -239,7 +239,7 @@ export class ListService implements Service {
     const { source } = job
     const origin = originOf(source)
     const known = copyOf(source, this.#context.cluster.state())
-    const usedTo = actionOfList(expandSites(this.#context.cluster.state().document), source.accessList!)
+    const usedTo = actionOfList(this.#context.cluster.state().active.expanded, source.accessList!)
     const networks = new Set<string>()
     const versions: number[] = []
     const older: number[] = []

@@ -12,6 +12,7 @@ import { Budgets } from '../../../observe/budget/budget.ts'
 import { ForwardContact } from '../service/forward-contact.ts'
 import { loginChannel } from './channel.ts'
 import { maskReferences } from '../../../traffic/proxy/testing/reference.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const request = (line = 'GET /', more = ''): string => `${line} HTTP/1.1\r\nHost: app\r\n${more}\r\n`
 const response = (status: string, more = '', body = ''): string =>
@@ -272,7 +273,7 @@ test('a pool that a Kubernetes controller must be able to remove cannot be the s
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const [web, sso] = checked.document.pools
   const document = { ...checked.document, pools: [web!, { ...sso!, managedBy: 'kubernetes/a/Service/b/c' }] }
-  t.like(protectManaged(document, document), { problems: [{ field: '/authProviders/forward/0/pool' }] })
+  t.like(protectManaged(document, revisionOf(document)), { problems: [{ field: '/authProviders/forward/0/pool' }] })
 })
 
 test('the providers of a site and a listener are both asked, and the client gets the cookies of each once', (t) => {

@@ -1,7 +1,7 @@
 /** The main thread's part of login: it gives the workers their settings and keys, and talks to the OpenID providers. */
 import { createHmac } from 'node:crypto'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { impliedMaxSessionLifetime, type OidcProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import type { Budgets } from '../../../observe/budget/budget.ts'
@@ -45,7 +45,7 @@ export class LoginService implements Service {
   readonly #refresher: Refresher
   readonly #logouts: StoredLogouts
   readonly #optionalWaitMs: number
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #forward = new Map<string, ForwardContact>()
   #oidc = new Map<string, Provider>()
   #authorities: TlsMaterial['authorities'] = []
@@ -70,7 +70,7 @@ export class LoginService implements Service {
     }
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const before = this.#oidc
     this.#document = document
     this.#forward = new Map(

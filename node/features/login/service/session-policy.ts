@@ -1,5 +1,5 @@
 /** Who gets a session from an OIDC provider, and what the session holds. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
 import type { ClaimHeader, ClaimRule } from '../../auth/exports.ts'
 import type { OidcProvider } from '../schema.ts'
@@ -14,7 +14,7 @@ export interface SessionPolicy {
   readonly routeClaims: readonly ClaimRule[]
 }
 
-export function policyOf(provider: OidcProvider, document: ConfigurationDocument): SessionPolicy {
+export function policyOf(provider: OidcProvider, document: EffectiveDocument): SessionPolicy {
   const rules = usesOf(document, 'auth').flatMap(({ settings }) =>
     settings.provider === provider.name ? settings.claims : [],
   )

@@ -13,6 +13,7 @@ import { testContext } from '../../../services/testing/context.ts'
 import { LoginService } from '../service/service.ts'
 import { CookieJar } from './cookie-jar.ts'
 import { ScriptedProvider } from './scripted-provider.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 export const sessionName = 'haechi-oidc.sso'
 
@@ -120,7 +121,7 @@ export class Node {
   configure(document: object): void {
     const checked = validateDocument(document)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
-    this.service.configure(checked.document)
+    this.service.configure(effectiveOf(checked.document))
     for (const { listener } of this.#workers) listener.onUpdate!()
   }
 

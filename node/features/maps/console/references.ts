@@ -1,14 +1,14 @@
 /** The pools that maps name for routes with `poolMap`. */
 import type { Reference } from '../../../../webui/src/features/feature.ts'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { AnyDocument, ConfigurationDocument } from '../../../api/contract/types.ts'
 
 export type NamedMap = NonNullable<ConfigurationDocument['maps']>[number]
 
 /** The list of pools asks for every row. */
-const known = new WeakMap<ConfigurationDocument, Reference[]>()
+const known = new WeakMap<AnyDocument, Reference[]>()
 
 /** One for each map and pool, however many entries name that pool. */
-export function poolReferences(document: ConfigurationDocument): Reference[] {
+export function poolReferences(document: AnyDocument): Reference[] {
   if (document.maps === undefined) return []
   if (!known.has(document)) {
     const owners = [...document.listeners, ...(document.sites ?? [])]

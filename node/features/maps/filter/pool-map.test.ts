@@ -3,6 +3,7 @@ import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
 import { explainRoute } from '../../../traffic/proxy/control/explain.ts'
 import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const document = {
   pools: ['a', 'b'].map((name, i) => ({ name, members: [{ name, address: `192.0.2.${i + 1}`, port: 80 }] })),
@@ -42,7 +43,7 @@ for (const [host, target, expected] of [
     t.is(pool?.name ?? /location: (\S+)/i.exec(client.sent)?.[1] ?? client.sent.slice(9, 12), expected)
     const checked = validateDocument(document)
     if (!checked.ok) return t.fail()
-    const told = explainRoute(checked.document, checked.document.listeners[0]!, {
+    const told = explainRoute(revisionOf(checked.document), checked.document.listeners[0]!, {
       method: 'GET',
       host,
       target,

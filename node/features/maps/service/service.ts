@@ -1,5 +1,5 @@
 /** Gives the workers the compiled maps, and reports their sizes and lookups. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { compileMap } from '../../../traffic/proxy/maps/compile.ts'
 import { Counter, type MapData } from '../../../traffic/proxy/maps/layout.ts'
@@ -16,7 +16,7 @@ export class MapService implements Service {
   }
 
   /** The proxy has already compiled these maps, in slices. */
-  configure({ maps = [] }: ConfigurationDocument): void {
+  configure({ maps = [] }: EffectiveDocument): void {
     const next = maps.map((map) => atOnce(compileMap(map)))
     if (next.length === this.#maps.length && next.every(({ id }, index) => id === this.#maps[index]!.id)) return
     const counters = new Map(this.#maps.map((map) => [map.name, map.counters]))

@@ -7,14 +7,14 @@ import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { blankAt } from '../../../../webui/src/draft/model/filters.ts'
 import { freeName } from '../../../../webui/src/draft/model/operations.ts'
 import { NameDialog } from '../../../../webui/src/draft/NameDialog.tsx'
-import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
+import type { AnyDocument, ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { addressesOf } from '../../../config/values/listener-address.ts'
 
 export type Monitor = NonNullable<ConfigurationDocument['monitors']>[number]
 
 /** A name that only `sites` has is served by a wildcard route, or else by a default pool or a route without hosts. */
-function listenersOf({ listeners, sites = [] }: ConfigurationDocument, host: string): Listener[] {
+function listenersOf({ listeners, sites = [] }: AnyDocument, host: string): Listener[] {
   const having =
     (test: (name: string) => boolean) =>
     ({ hosts }: { readonly hosts: readonly string[] }) =>
@@ -32,7 +32,7 @@ function listenersOf({ listeners, sites = [] }: ConfigurationDocument, host: str
 }
 
 /** A listener that serves `host`, preferably by HTTPS, and its URL. Without `host`, any HTTP listener. */
-function suggestion(document: ConfigurationDocument, host: string | undefined): object {
+function suggestion(document: AnyDocument, host: string | undefined): object {
   const { listeners } = document
   const serving = host === undefined ? listeners : listenersOf(document, host)
   const listener = serving.find((one) => one.protocol === 'https') ?? serving.find((one) => one.protocol === 'http')

@@ -2,7 +2,7 @@
 import { lookup } from 'node:dns/promises'
 import { MessageError } from '../../../../messages/message.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
-import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../../config/schema/document.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import {
   checkHost,
@@ -34,7 +34,7 @@ const isHttp = ({ protocol }: Listener): boolean => protocol.startsWith('http')
 export async function destinationOf(
   url: URL,
   monitor: Monitor,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   clusterHosts: readonly string[],
   isVipUnheld: boolean = false,
 ): Promise<Destination> {

@@ -1,11 +1,11 @@
 /** Pauses the monitors of disabled listeners and sites, so that they raise no alarm and cost no availability. Pure. */
 import { isDisabled } from '../../../config/schema/effective.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
 import type { Monitor } from '../schema.ts'
 import { hostOf, portOf } from '../values.ts'
 
-export function effectiveMonitors({ monitors = [], listeners }: ConfigurationDocument): readonly Monitor[] {
+export function effectiveMonitors({ monitors = [], listeners }: ExpandedDocument): readonly Monitor[] {
   if (monitors.length === 0 || !listeners.some((one) => isDisabled(one) || one.routes.some(isDisabled))) return monitors
   const closed = new Set<string | undefined>(listeners.filter(isDisabled).map(({ name }) => name))
   /** Whether an enabled route lists a host, by `LISTENER HOST` and by `:PORT HOST`. */

@@ -1,12 +1,12 @@
 /** Whether a monitor's URL is in maintenance, even for a node that may pass the maintenance page. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { maintenanceIn } from '../../../observe/usage/maintenance.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { SiteMatcher } from '../../../traffic/proxy/route/site-matcher.ts'
 import type { Monitor } from '../schema.ts'
 
-export function targetsMaintenance(document: ConfigurationDocument, { url: text, listener = '' }: Monitor): boolean {
+export function targetsMaintenance(document: ExpandedDocument, { url: text, listener = '' }: Monitor): boolean {
   const url = URL.parse(text)
   if (url === null) return false
   if (maintenanceIn(document).sites.has(url.hostname)) return true

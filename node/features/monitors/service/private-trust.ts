@@ -3,7 +3,6 @@ import { getCACertificates } from 'node:tls'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import { wildcardOf } from '../../../config/values/host-patterns.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import { describe } from '../../../traffic/certificates/describe.ts'
 import { certificatesOf, isFromPublicCa } from '../../../traffic/certificates/facts.ts'
@@ -17,17 +16,18 @@ import { monitoredAddress } from '../../../config/schema/monitored-vip.ts'
 export async function privateAnchors(
   url: URL,
   monitor: Monitor,
-  state: Pick<ClusterState, 'document' | 'certificate'>,
+  state: Pick<ClusterState, 'active' | 'certificate'>,
 ): Promise<string[] | undefined> {
-  const { listeners } = expandSites(state.document)
+  const document = state.active.expanded
+  const { listeners } = document
   const own = listeners.find(({ name }) => name === monitor.listener)
   if (own === undefined || monitor.authority !== undefined || url.protocol !== 'https:') return undefined
   const hosts = new Set([hostOf(url), wildcardOf(hostOf(url))])
   // A redirect may lead to another port of the same address.
-  const address = monitoredAddress(state.document, own, new URL(monitor.url))
+  const address = monitoredAddress(document, own, new URL(monitor.url))
   const names = listeners
     .filter(({ port, portEnd = port }) => portOf(url) >= port && portOf(url) <= portEnd)
-    .filter((listener) => addressesOf(listener, state.document).includes(address))
+    .filter((listener) => addressesOf(listener, document).includes(address))
     .flatMap(({ tls }) => tls?.certificates ?? [])
   const chainsOf = (name: string): string[] => {
     const stored = state.certificate(name)

@@ -14,20 +14,22 @@ import { destinationOf } from './destination.ts'
 import { privateAnchors } from './private-trust.ts'
 import { runMonitor } from './run.ts'
 import { wildcardRunnerOf } from './runner.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const passed = 'All steps passed'
 
 type State = Parameters<typeof privateAnchors>[2]
 
 /** Every listener has a certificate with this chain. */
-function stateWith(document: State['document'], chain: string): State {
+function stateWith(document: ConfigurationDocument, chain: string): State {
   const empty = new Uint8Array()
   const listeners = document.listeners.map((listener) => ({
     ...listener,
     tls: { ...listener.tls!, certificates: ['shop'] },
   }))
   return {
-    document: { ...document, listeners },
+    active: revisionOf({ ...document, listeners }),
     certificate: (name) => ({
       kind: 'key-pair',
       name,

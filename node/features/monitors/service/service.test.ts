@@ -8,6 +8,7 @@ import { testContext } from '../../../services/testing/context.ts'
 import { RecordStore } from '../../../state/records.ts'
 import { documentWith } from '../testing/documents.ts'
 import { MonitorService } from './service.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 /** A single node whose monitor gets 503. */
 async function failingNode(t: ExecutionContext, headers = {}) {
@@ -19,7 +20,14 @@ async function failingNode(t: ExecutionContext, headers = {}) {
   t.teardown(() => void server.close())
   await once(server, 'listening')
   const document = documentWith({}, (server.address() as AddressInfo).port)
-  const state = { document, membership: { voters: [], learners: [] }, records: () => new RecordStore() }
+  const state = {
+    document,
+    get active() {
+      return revisionOf(this.document)
+    },
+    membership: { voters: [], learners: [] },
+    records: () => new RecordStore(),
+  }
   const cluster = {
     state: () => state,
     isStopping: () => false,

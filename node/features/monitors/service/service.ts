@@ -5,7 +5,7 @@ import { Check } from 'typebox/schema'
 import { parseHostPort } from '../../../../consensus/transport/address.ts'
 import { coded, messageAt } from '../../../../messages/message.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
@@ -21,8 +21,7 @@ import { runMonitor } from './run.ts'
 import { holds, runnerOf, wildcardRunnerOf } from './runner.ts'
 import { targetsMaintenance } from './maintenance.ts'
 import { monitoredVip } from '../../../config/schema/monitored-vip.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
-import { runningDocument } from '../../../state/passive.ts'
+import { runningRevision } from '../../../state/passive.ts'
 import { wildcardOf } from '../../../config/values/listener-address.ts'
 
 const maxConcurrentRuns = 32
@@ -57,7 +56,7 @@ export class MonitorService implements Service {
   readonly #stopped = new AbortController()
   /** By digest. */
   readonly #running = new Map<string, Promise<MonitorResult>>()
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #entries = new Map<string, Entry>()
   #storeAtMs = 0
   #hasLeader = true
@@ -179,9 +178,9 @@ export class MonitorService implements Service {
   /** The entries of the current document. A changed monitor runs again soon, and keeps its alarm until then. */
   #current(): ReadonlyMap<string, Entry> {
     const state = this.#context.cluster.state()
-    if (runningDocument(state) === this.#document) return this.#entries
-    this.#document = runningDocument(state)
-    const entries = effectiveMonitors(expandSites(state.document)).map((configured): [string, Entry] => {
+    if (runningRevision(state).effective === this.#document) return this.#entries
+    this.#document = runningRevision(state).effective
+    const entries = effectiveMonitors(state.active.expanded).map((configured): [string, Entry] => {
       // A paused monitor keeps its availability records.
       const monitor = state.isPassive ? { ...configured, enabled: false } : configured
       const digest = hash('sha256', JSON.stringify(monitor), 'base64')
@@ -198,14 +197,14 @@ export class MonitorService implements Service {
   }
 
   #vipOf({ listener, url }: Monitor): string | undefined {
-    const document = expandSites(this.#context.cluster.state().document)
+    const document = this.#context.cluster.state().active.expanded
     const own = document.listeners.find(({ name }) => name === listener)
     const parsed = URL.parse(url)
     return own && parsed ? monitoredVip(document, own, parsed)?.name : undefined
   }
 
   #runnerOf(monitor: Monitor): string {
-    const { listeners } = expandSites(this.#context.cluster.state().document)
+    const { listeners } = this.#context.cluster.state().active.expanded
     const own = listeners.find(({ name }) => name === monitor.listener)
     const choose = wildcardOf(own ?? {}) === undefined ? runnerOf : wildcardRunnerOf
     return choose(this.#context.reports(), this.#vipOf(monitor)) ?? this.#context.nodeId
@@ -223,7 +222,8 @@ export class MonitorService implements Service {
 
   async #execute(monitor: Monitor, digest: string): Promise<MonitorResult> {
     const { cluster, nodeId: node, sealer, peers } = this.#context
-    const { document, membership } = cluster.state()
+    const { active, membership } = cluster.state()
+    const document = active.expanded
     const hosts = [...membership.voters, ...membership.learners].flatMap(
       ({ address }) => parseHostPort(address)?.host ?? [],
     )
@@ -232,7 +232,7 @@ export class MonitorService implements Service {
     const onHolder = holders.some(({ id }) => id === node)
     const atEpochMs = Date.now()
     const outcome = await runMonitor(monitor, {
-      destination: (url) => destinationOf(url, monitor, expandSites(document), hosts, holders.length === 0),
+      destination: (url) => destinationOf(url, monitor, document, hosts, holders.length === 0),
       anchors: (url) => privateAnchors(url, monitor, cluster.state()),
       authority(name) {
         const stored = cluster.state().certificate(name)

@@ -9,6 +9,7 @@ import { sendOutbound } from '../../../base/http-client/outbound.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { testContext } from '../../../services/testing/context.ts'
 import { OutboundService } from './service.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 /** Only the proxy of the test is contacted. */
 const destination = new URL('http://192.0.2.1/')
@@ -35,7 +36,7 @@ async function setUp(t: ExecutionContext) {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
     const checked = validateDocument({ haechi: 1, outboundProxy: { url, user: 'haechi', password } })
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
-    service.configure(checked.document)
+    service.configure(effectiveOf(checked.document))
   }
   configure('wrong')
   return { proxy, service, configure, isFailing: (): boolean => service.dependencies()[0]!.contact!.isFailing }

@@ -3,7 +3,7 @@ import { causeOf, coded, MessageError } from '../../../../messages/message.ts'
 import { useOutboundSender } from '../../../base/http-client/outbound.ts'
 import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { type Received, send, type SendOptions } from '../../../base/http-client/send.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { same } from '../../../config/values/same.ts'
 import type { Budget, Budgets } from '../../../observe/budget/budget.ts'
 import { ContactRecord } from '../../../observe/dependencies/contact.ts'
@@ -53,7 +53,7 @@ export class OutboundService implements Service {
     useOutboundSender((url, options) => this.#send(url, options))
   }
 
-  configure({ outboundProxy }: ConfigurationDocument): void {
+  configure({ outboundProxy }: EffectiveDocument): void {
     this.#configured = outboundProxy
   }
 

@@ -1,5 +1,5 @@
 /** Gives the workers shared counters for text replacement, and reports them as metrics. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
@@ -14,7 +14,7 @@ export class ReplaceService implements Service {
     this.#channel = channels.get('replace')
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     if (this.#counters !== undefined || usesOf(document, 'replace').length === 0) return
     const bytes = Object.keys(Result).length * BigUint64Array.BYTES_PER_ELEMENT
     this.#counters = new BigUint64Array(new SharedArrayBuffer(bytes))

@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Group, Select, Text } from '@mantine/core'
 import { useLocation, useParams } from 'wouter'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ExpandedDocument } from '../../../api/contract/types.ts'
 import { useMay } from '../../../../webui/src/api/session.ts'
 import { RoleButton } from '../../../../webui/src/display/Allowed.tsx'
 import { EmptyState, PageHead, Panel } from '../../../../webui/src/display/Panel.tsx'
@@ -18,7 +18,7 @@ import { Editor } from './Editor.tsx'
 import { changeScript, renameScript, usersOf, usesScript, withScripts } from './model.ts'
 
 interface Props {
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly name: string
 }
 

@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Group } from '@mantine/core'
 import { useLocation } from 'wouter'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ExpandedDocument } from '../../../api/contract/types.ts'
 import { AddButton } from '../../../../webui/src/display/Allowed.tsx'
 import { byName, DataTable } from '../../../../webui/src/display/DataTable.tsx'
 import { EmptyState, PageHead, Panel } from '../../../../webui/src/display/Panel.tsx'
@@ -55,7 +55,7 @@ export function Scripts() {
   )
 }
 
-function ScriptTable({ document }: { readonly document: ConfigurationDocument }) {
+function ScriptTable({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('scripts')
   const invalid = invalidIndexes(useEditing().problems, '/scripts')
   const rows = (document.scripts ?? []).map(({ name }, at) => ({ name, isInvalid: invalid.has(at) }))

@@ -1,19 +1,16 @@
 /** Edits of scripts in the draft, and the places that use a script. Pure. */
-import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
+import type { AnyDocument, ConfigurationDocument, ExpandedDocument, Listener } from '../../../api/contract/types.ts'
 import { withOptional } from '../../../../webui/src/draft/model/operations.ts'
 import { changeSiteParts, siteUsers } from '../../../../webui/src/draft/model/sites.ts'
 
 type Script = NonNullable<ConfigurationDocument['scripts']>[number]
 
-export function withScripts(
-  document: ConfigurationDocument,
-  change: (scripts: Script[]) => Script[],
-): ConfigurationDocument {
+export function withScripts(document: AnyDocument, change: (scripts: Script[]) => Script[]): AnyDocument {
   const scripts = change(document.scripts ?? [])
   return withOptional(document, 'scripts', scripts.length === 0 ? undefined : scripts)
 }
 
-export const changeScript = (document: ConfigurationDocument, name: string, fields: Partial<Script>) =>
+export const changeScript = (document: AnyDocument, name: string, fields: Partial<Script>) =>
   withScripts(document, (scripts) => scripts.map((one) => (one.name === name ? { ...one, ...fields } : one)))
 
 export const usesScript = (listener: Listener, name: string): boolean =>
@@ -22,7 +19,7 @@ export const usesScript = (listener: Listener, name: string): boolean =>
 const maxUsersShown = 5
 
 /** The first listeners, routes and sites that run the script, as text; empty: none. */
-export function usersOf(document: ConfigurationDocument, name: string): string {
+export function usersOf(document: ExpandedDocument, name: string): string {
   const users = document.listeners.flatMap((listener) =>
     [listener, ...listener.routes]
       .filter(({ scripts }) => scripts?.includes(name) === true)
@@ -33,7 +30,7 @@ export function usersOf(document: ConfigurationDocument, name: string): string {
   return users.slice(0, maxUsersShown).join(', ') + (more > 0 ? ` (+${more})` : '')
 }
 
-export function renameScript(document: ConfigurationDocument, from: string, to: string): ConfigurationDocument {
+export function renameScript(document: AnyDocument, from: string, to: string): AnyDocument {
   const renamed = <Owner extends { scripts?: string[] }>(owner: Owner): Owner =>
     owner.scripts?.includes(from) === true
       ? { ...owner, scripts: owner.scripts.map((name) => (name === from ? to : name)) }

@@ -1,6 +1,6 @@
 /** Gives the workers the compiled scripts, and turns their reports into log lines, metrics and an alarm. */
 import { coded } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
@@ -39,17 +39,17 @@ export class ScriptService implements Service {
     preloadWasm()
   }
 
-  async probeFiles({ scripts = [] }: Pick<ConfigurationDocument, 'scripts'>): Promise<void> {
+  async probeFiles({ scripts = [] }: Pick<EffectiveDocument, 'scripts'>): Promise<void> {
     if (scripts.length === 0 || this.#scripts.size > 0) return
     await waitingDisk.probe(addonFile)
     await waitingDisk.probe(findWasmFile())
   }
 
-  *prepare({ scripts = [] }: Pick<ConfigurationDocument, 'scripts'>): Steps {
+  *prepare({ scripts = [] }: Pick<EffectiveDocument, 'scripts'>): Steps {
     yield* mapSteps(scripts, ({ source }) => compileAccepted(source))
   }
 
-  configure({ scripts = [] }: Pick<ConfigurationDocument, 'scripts'>): void {
+  configure({ scripts = [] }: Pick<EffectiveDocument, 'scripts'>): void {
     const before = this.#scripts
     const changed = scripts.filter(({ name, source }) => before.get(name)?.source !== source)
     if (changed.length === 0 && scripts.length === before.size) return

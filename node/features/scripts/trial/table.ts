@@ -1,8 +1,7 @@
 /** The route table of a trial: one listener, and pools whose members take plain HTTP/1.1 at invented addresses. */
-import type { ConfigurationDocument, Listener, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Pool } from '../../../config/schema/document.ts'
 import { KeptFilterMemory } from '../../../traffic/proxy/control/filter-memory.ts'
 import { compileTable } from '../../../traffic/proxy/route/compiler.ts'
-import { effectiveDocument } from '../../../config/expansion/effective.ts'
 import { effectiveListener } from '../../../config/schema/effective.ts'
 import type { RouteTable } from '../../../traffic/proxy/route/table.ts'
 
@@ -18,12 +17,12 @@ const placeholder = { name: 'sample', weight: 1, state: 'enabled' } as const
 
 /** `members`: by address. */
 export function simulatedTable(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   listener: Listener,
 ): { table: RouteTable; members: ReadonlyMap<string, SimulatedMember> } {
   const members = new Map<string, SimulatedMember>()
   const slots = new Map<string, number>()
-  const pools = effectiveDocument(document).pools.map((original): Pool => {
+  const pools = document.pools.map((original): Pool => {
     const { tls: _tls, protocol: _protocol, sendProxyProtocol: _proxy, persistence: _persistence, ...pool } = original
     const simulated = (pool.members.length === 0 ? [placeholder] : pool.members).map((member) => {
       const slot = members.size
@@ -37,7 +36,7 @@ export function simulatedTable(
   const poolSlots = new Map(pools.map(({ name }, slot) => [name, slot]))
   const table = compileTable(
     1,
-    { ...effectiveDocument(document), pools, listeners: [effectiveListener(listener)] },
+    { ...document, pools, listeners: [effectiveListener(listener)] },
     {
       listener: () => 0,
       route: () => 0,

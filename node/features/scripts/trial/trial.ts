@@ -2,7 +2,6 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import { causeOf, coded, type Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { indexSitePlans } from '../../../traffic/proxy/route/site-table.ts'
 import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { Router } from '../../../traffic/proxy/http/router.ts'
@@ -24,6 +23,7 @@ import { scriptTrialMessages } from '../messages/trial-en.ts'
 import { sendSample, serveMember, type Sample } from './peers.ts'
 import { simulatedTable, type SimulatedMember } from './table.ts'
 import { filterOrder } from '../../filter-order.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 export interface TrialWork {
   readonly documentText: string
@@ -80,10 +80,10 @@ export class Trial {
   } = { subrequests: [] }
 
   /** @param name of an HTTP or HTTPS listener of the document */
-  constructor(document: ConfigurationDocument, name: string, code: TrialWork['code']) {
-    const { maps = [], listeners } = document
+  constructor({ expanded, effective }: Revision, name: string, code: TrialWork['code']) {
+    const { maps = [], listeners } = expanded
     const settings = listeners.find((one) => one.name === name)!
-    const { table, members } = simulatedTable(document, settings)
+    const { table, members } = simulatedTable(effective, settings)
     this.#members = members
     this.#isSecure = settings.protocol === 'https'
     const sizes = { codes: errorCodes, listeners: 1, routes: 1, pools: table.pools.length, members: members.size }

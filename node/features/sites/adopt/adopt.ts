@@ -1,16 +1,15 @@
 /** `site adopt`: makes entries of sites that live in routes, and moves the guards of their routes into their policies. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import { convertSites } from '../../../config/adoption/convert.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { siteMessages } from '../messages/en.ts'
 import { certificateFinder, type CertificateStore } from '../edit/certificate-choice.ts'
 import type { Findings } from '../edit/findings.ts'
 import { adoptGuards, type Adoption } from './guards.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 /** @param names one or more names of each site, in lower case */
 export function* adopt(
-  before: ConfigurationDocument,
+  before: Revision,
   names: readonly string[],
   store: CertificateStore,
   out: Findings,
@@ -18,9 +17,9 @@ export function* adopt(
   // Without their guards, more routes become paths.
   const guards = yield* adoptGuards(before, names, out)
   const { document, converted, refused } = yield* convertSites(
-    guards.document,
+    before.next(guards.document),
     names,
-    certificateFinder(expandSites(before), store),
+    certificateFinder(before.expanded, store),
   )
   out.steps.unshift(...converted.map(({ name, hosts }) => siteMessages.convertsSite({ name, hosts })))
   for (const [host, cause] of refused) out.warnings.push(siteMessages.staysInRoutes({ host, cause }))

@@ -3,7 +3,7 @@ import { commonMessages } from '../../../../messages/en/common.ts'
 import { type Message, messageAt } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { compareGuards } from '../../../changes/exposure/compare.ts'
-import type { ConfigurationDocument, Route } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { aliasesOf } from '../../../config/sites/reach.ts'
@@ -14,10 +14,10 @@ import { ownEntries, withPath } from '../edit/entries.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { Findings } from '../edit/findings.ts'
 import { type Move, SiteMoves, stays } from '../edit/guard-moves.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { withExpandedEdits } from '../../../config/expansion/write-back.ts'
 import { same } from '../../../config/values/same.ts'
 import { copiedSite } from '../edit/stored-copies.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 export interface Adoption {
   readonly document: ConfigurationDocument
@@ -29,13 +29,13 @@ export interface Adoption {
 const maxTrials = 200
 
 /** @param names one or more names of each site, in lower case */
-export function* adoptGuards(before: ConfigurationDocument, names: readonly string[], out: Findings): Steps<Adoption> {
+export function* adoptGuards(before: Revision, names: readonly string[], out: Findings): Steps<Adoption> {
   const seen = new Set<string>()
   const candidates: Move[] = []
   const kept: Message[] = []
   for (const name of names) {
     if (seen.has(name)) continue
-    const hosts = [...new Set([...aliasesOf(expandSites(before), name), name])]
+    const hosts = [...new Set([...aliasesOf(before.expanded, name), name])]
     for (const host of hosts) seen.add(host)
     const site = new SiteMoves(before, hosts)
     candidates.push(...site.moves)
@@ -44,7 +44,7 @@ export function* adoptGuards(before: ConfigurationDocument, names: readonly stri
   }
 
   // Bisects to the moves that fail.
-  let best: Trial = { document: before, moves: [], closed: [] }
+  let best: Trial = { document: before.stored, moves: [], closed: [] }
   const pending = candidates.length === 0 ? [] : [candidates]
   for (let count = 0; pending.length > 0; count++) {
     const moves = pending.pop()!
@@ -71,12 +71,12 @@ interface Trial {
 }
 
 /** @returns a message: why the moves cannot be made */
-function* tryMoves(before: ConfigurationDocument, moves: readonly Move[]): Steps<Trial | Message> {
-  const moved = withExpandedEdits(before, yield* withMoves(expandSites(before), moves))
+function* tryMoves(before: Revision, moves: readonly Move[]): Steps<Trial | Message> {
+  const moved = withExpandedEdits(before.expansion, yield* withMoves(before.expanded, moves))
   const checked = moved.ok ? yield* checkSteps(moved.document, before) : moved
   if (!checked.ok) return commonMessages.verbatim({ text: messageAt(checked.problems[0]!, 'message') })
   const { document } = checked
-  const { opened, closed, isComplete } = yield* compareGuards(before, document)
+  const { opened, closed, isComplete } = yield* compareGuards(before, before.next(document))
   const changed = opened[0] ?? closed.find(({ isWayAround }) => !isWayAround)
   if (changed !== undefined) return siteMessages.causeVerdict({ url: changed.url })
   if (!isComplete) return siteMessages.causeUnchecked()
@@ -86,7 +86,7 @@ function* tryMoves(before: ConfigurationDocument, moves: readonly Move[]): Steps
   return { document, moves, closed: examples }
 }
 
-function* withMoves(document: ConfigurationDocument, moves: readonly Move[]): Steps<ConfigurationDocument> {
+function* withMoves(document: ExpandedDocument, moves: readonly Move[]): Steps<ExpandedDocument> {
   const sites = new Map(document.sites?.map((entry) => [entry.name, entry]))
   for (const [hosts, own] of Map.groupBy(moves, (move) => move.hosts)) {
     const entry = ownEntries({ stored: document, hosts })[0] ?? { name: freeName(hosts[0]!, sites), hosts: [...hosts] }

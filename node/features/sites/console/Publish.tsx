@@ -15,7 +15,7 @@ import { Hint } from '../../../../webui/src/display/Text.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { localize, localizeAll } from '../../../../webui/src/words/localize.ts'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ExpandedDocument } from '../../../api/contract/types.ts'
 import type { SitePreview } from '../api-schemas.ts'
 import { bodyOf, initialValues, portsAt, type Values } from './publish-form.ts'
 import { BypassField } from './edit/change.tsx'
@@ -42,7 +42,7 @@ function missingFields({ hosts, servers, source, certificate, account, directory
 }
 
 /** `document`: the applied one. An open draft is not published with the site. */
-export function Publish({ document }: { readonly document: ConfigurationDocument }) {
+export function Publish({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('sites')
   const [, navigate] = useLocation()
   const search = useSearch()

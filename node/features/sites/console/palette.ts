@@ -8,6 +8,7 @@ import { queries } from '../../../../webui/src/api/queries.ts'
 import { policyHref } from '../../../../webui/src/draft/model/sites.ts'
 import type { ConfigView } from '../../../api/contract/types.ts'
 import { unroutedPolicies } from './policy/entry.ts'
+import { revisionOf } from '../../../../webui/src/draft/model/revisions.ts'
 
 export async function siteLinks(): Promise<PaletteLink[]> {
   const sites = await call<readonly Site[]>('GET', '/sites')
@@ -15,6 +16,8 @@ export async function siteLinks(): Promise<PaletteLink[]> {
   const link = (label: string, href: string): PaletteLink => ({ label, kind: 'nav.sites', href, icon: IconWorldWww })
   return [
     ...sites.map(({ host }) => link(host, sitePath(host))),
-    ...(document ? unroutedPolicies(document) : []).map((site) => link(site.hosts[0] ?? site.name, policyHref(site))),
+    ...(document ? unroutedPolicies(revisionOf(document).expanded) : []).map((site) =>
+      link(site.hosts[0] ?? site.name, policyHref(site)),
+    ),
   ]
 }

@@ -1,5 +1,5 @@
 /** The values of the form that publishes a site, and the request that they make. Pure. */
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ExpandedDocument } from '../../../api/contract/types.ts'
 import { ownAddressesOf, placesOf as placesOfListener } from '../../../config/values/listener-address.ts'
 import type { PublishBody } from '../api-schemas.ts'
 import { wordsIn } from './data/lists.ts'
@@ -33,7 +33,7 @@ export interface Values {
 
 /** What each group of fields gets. `errorAt` takes a JSON pointer into the request. */
 export interface FieldsProps {
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly values: Values
   readonly set: (change: Partial<Values>) => void
   readonly errorAt: (pointer: string) => string | undefined
@@ -41,7 +41,7 @@ export interface FieldsProps {
 
 /** Where a site can listen. `wanted` is an address that the setup has passed on. */
 export function placesOf(
-  { vips, listeners }: ConfigurationDocument,
+  { vips, listeners }: ExpandedDocument,
   wanted: string | null,
 ): { readonly value: string; readonly label: string }[] {
   const own = listeners.filter(({ protocol }) => protocol.startsWith('http')).flatMap(ownAddressesOf)
@@ -56,7 +56,7 @@ export function placesOf(
 }
 
 /** The ports of the listeners that a place has, so that a second site joins them. The standard ports come first. */
-export function portsAt({ listeners }: ConfigurationDocument, place: string): Pick<Values, 'httpsPort' | 'httpPort'> {
+export function portsAt({ listeners }: ExpandedDocument, place: string): Pick<Values, 'httpsPort' | 'httpPort'> {
   const here = listeners.filter((one) =>
     placesOfListener(one).some(
       ({ vip, address }) => place === (vip === undefined ? `address=${address}` : `vip=${vip}`),
@@ -70,7 +70,7 @@ export function portsAt({ listeners }: ConfigurationDocument, place: string): Pi
   return { httpsPort: portOf('https', 443), httpPort: portOf('http', 80) }
 }
 
-export function initialValues(document: ConfigurationDocument, query: URLSearchParams): Values {
+export function initialValues(document: ExpandedDocument, query: URLSearchParams): Values {
   const places = placesOf(document, query.get('place'))
   const place = (places.find(({ value }) => value === query.get('place')) ?? places[0]!).value
   return {

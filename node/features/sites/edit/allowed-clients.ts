@@ -6,16 +6,16 @@ import { Model } from '../../../changes/exposure/model.ts'
 import { type Probe, probesFor, unnamed } from '../../../changes/exposure/probes.ts'
 import { describeGuard, urlOf } from '../../../changes/exposure/texts.ts'
 import { isServed, type Trace, type View } from '../../../changes/exposure/view.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { isBelow, prefixOf } from '../../../config/sites/route-paths.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 /** A network passes if one of its addresses gets in on one listener, because deny lists and listeners may narrow it. */
-export function* checkAllowedClients(draft: SiteDraft, next: ConfigurationDocument): Steps {
+export function* checkAllowedClients(draft: SiteDraft, next: Revision): Steps {
   const { allowedClients, guardedPaths, host, out } = draft
   if (allowedClients.length === 0) return
-  const [before, after] = [yield* Model.of(draft.original.document), yield* Model.of(next)]
+  const [before, after] = [yield* Model.of(draft.original.revision), yield* Model.of(next)]
   const requests: (readonly [View, Probe])[] = []
   for (const view of yield* after.viewsOf(host)) {
     const former = before.view(

@@ -3,7 +3,7 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { CertificateOf } from '../../../config/adoption/front.ts'
 import { autoCertificate } from '../../../config/expansion/expanded-site.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument } from '../../../config/schema/document.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { freeName } from '../../../config/sites/route-hosts.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
@@ -31,10 +31,7 @@ export function namesInCertificate(
 }
 
 /** Selects as the handshake does, once the managed certificates of `document` are issued. */
-export function certificateFinder(
-  { acme }: Pick<ConfigurationDocument, 'acme'>,
-  store: CertificateStore,
-): CertificateOf {
+export function certificateFinder({ acme }: Pick<ExpandedDocument, 'acme'>, store: CertificateStore): CertificateOf {
   const ordered = new Map(acme?.certificates.map(({ name, hosts }) => [name, new Set(hosts)]))
   const pairs: KeyPairs = {
     hostsOf: (name) => ordered.get(name) ?? store.hostsOf(name),

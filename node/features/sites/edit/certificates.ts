@@ -1,8 +1,7 @@
 /** Chooses the certificate of a site, and keeps a managed one in step with its names. Pure. */
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import { autoCertificate } from '../../../config/expansion/expanded-site.ts'
 import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { AnyDocument, ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { namesOn, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
@@ -19,17 +18,18 @@ import {
   orderFor,
 } from './certificate-choice.ts'
 import type { SiteDraft } from './draft.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 type Order = NonNullable<ConfigurationDocument['acme']>['certificates'][number]
 
-export const orderOf = ({ acme }: ConfigurationDocument, name: string | undefined): Order | undefined =>
+export const orderOf = ({ acme }: AnyDocument, name: string | undefined): Order | undefined =>
   acme?.certificates.find((order) => order.name === name)
 
 export const hasHttps = ({ listeners }: SiteDraft): boolean => listeners.some(({ protocol }) => protocol === 'https')
 
 /** The certificates that an entry puts on its listeners, with the names of those that it orders. */
-export const certificatesOf = (stored: ConfigurationDocument, { name }: SiteEntry): readonly string[] =>
-  expansionOf(stored).sites.get(name)?.site.certificates ?? []
+export const certificatesOf = ({ expansion }: Revision, { name }: SiteEntry): readonly string[] =>
+  expansion.sites.get(name)?.site.certificates ?? []
 
 /** Replaces a managed certificate of the document, adds one, or without hosts removes it. */
 export function putOrder(draft: SiteDraft, order: Order): void {
@@ -47,17 +47,17 @@ export const isCertificateUsed = ({ document }: SiteDraft, name: string): boolea
   certificateNamesOf(document).some((use) => use.name === name)
 
 export function setCertificate(draft: SiteDraft, { certificate, acme }: EditBody): void {
-  const { out, hosts, store, stored } = draft
+  const { out, hosts, store } = draft
   const entry = draft.entry!
   if (certificate !== undefined && acme !== undefined)
     return out.refuse('/certificate', siteMessages.exactlyOne({ fields: ['certificate', 'acme'] }))
   if ((certificate ?? acme) !== undefined && !hasHttps(draft))
     return out.refuse('/certificate', siteMessages.noTlsListener())
-  const old = certificatesOf(stored, entry)
+  const old = certificatesOf(draft.revision, entry)
   if (acme !== undefined) {
     const name = freeCertificateName(draft, entry.name)
     const settings = orderFor(draft, acme, '/acme')
-    const { site, homes } = expansionOf(draft.stored).sites.get(entry.name)!
+    const { site, homes } = draft.expansion.sites.get(entry.name)!
     if (out.problems.length > 0) return
     const order = {
       ...site.usualOrder(homes),
@@ -151,8 +151,8 @@ function retire(draft: SiteDraft, name: string, successor: string): void {
 
 /** A managed certificate that the site names follows its hosts. A name that no longer points here would fail its renewal. */
 export function updateOrder(draft: SiteDraft, added: readonly string[], removed: readonly string[]): void {
-  const { stored, out } = draft
-  const [name = ''] = certificatesOf(stored, draft.entry!)
+  const { out } = draft
+  const [name = ''] = certificatesOf(draft.revision, draft.entry!)
   const order = orderOf(draft.original.document, name)
   if (order === undefined) return
   const isAuto = draft.entry!.certificate === autoCertificate

@@ -2,10 +2,10 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { convertSites } from '../../../config/adoption/convert.ts'
-import { expandSites, expansionOf } from '../../../config/expansion/expand.ts'
+import type { Expansion } from '../../../config/expansion/expand.ts'
 import { hasRouting, routeNameIn } from '../../../config/expansion/site-routes.ts'
 import { withExpandedEdits } from '../../../config/expansion/write-back.ts'
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { aliasesOf, type HttpListener, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
@@ -17,6 +17,7 @@ import { siteMessages } from '../messages/en.ts'
 import { certificateFinder, type CertificateStore } from './certificate-choice.ts'
 import { namesBelow } from './entries.ts'
 import { Findings } from './findings.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 export interface PlacedRoute {
   readonly listener: HttpListener
@@ -37,8 +38,8 @@ interface Trial {
 export class SiteDraft {
   readonly out = new Findings()
   readonly store: CertificateStore
-  /** Before the change. `document` is the expansion of `stored`. */
-  readonly original: Pick<SiteDraft, 'stored' | 'document' | 'hosts'>
+  /** Before the change. */
+  readonly original: Pick<SiteDraft, 'revision' | 'stored' | 'document' | 'hosts'>
   /** What holds after the change. */
   readonly results: Message[] = []
   /** The paths that get a guard. The empty one is the whole site. */
@@ -55,8 +56,8 @@ export class SiteDraft {
   readonly trials: Trial[] = []
   /** The change is applied even if a trial fails. */
   isForced = false
-  /** New parts may lack their defaults until the caller validates it. */
-  stored: ConfigurationDocument
+  /** With the changes so far. New parts may lack their defaults until the caller validates it. */
+  revision: Revision
   /** The name by which the site is addressed. */
   host: string
   /** All its names, in lower case. */
@@ -65,22 +66,33 @@ export class SiteDraft {
   #obstacle: Message | undefined
 
   /** Undefined: the host is no site. */
-  static of(stored: ConfigurationDocument, name: string, store: CertificateStore): SiteDraft | undefined {
+  static of(revision: Revision, name: string, store: CertificateStore): SiteDraft | undefined {
     const host = name.toLowerCase()
-    return listenersOf(expandSites(stored), host).length === 0 ? undefined : new SiteDraft(stored, host, store)
+    return listenersOf(revision.expanded, host).length === 0 ? undefined : new SiteDraft(revision, host, store)
   }
 
-  constructor(stored: ConfigurationDocument, host: string, store: CertificateStore) {
-    this.stored = stored
+  constructor(revision: Revision, host: string, store: CertificateStore) {
+    this.revision = revision
     this.host = host
     this.hosts = this.redirector === undefined ? [...new Set([...aliasesOf(this.document, host), host])] : [host]
-    this.original = { stored, document: this.document, hosts: this.hosts }
+    this.original = { revision, stored: revision.stored, document: this.document, hosts: this.hosts }
     this.store = store
   }
 
-  /** The expanded document. */
-  get document(): ConfigurationDocument {
-    return expandSites(this.stored)
+  get stored(): ConfigurationDocument {
+    return this.revision.stored
+  }
+
+  set stored(document: ConfigurationDocument) {
+    this.revision = this.revision.next(document)
+  }
+
+  get document(): ExpandedDocument {
+    return this.revision.expanded
+  }
+
+  get expansion(): Expansion {
+    return this.revision.expansion
   }
 
   /** The entry that says where the site's requests go. Undefined: routes of listeners do, or `redirector`. */
@@ -94,7 +106,7 @@ export class SiteDraft {
   }
 
   get listeners(): HttpListener[] {
-    const homes = this.entry && expansionOf(this.stored).sites.get(this.entry.name)!.homes
+    const homes = this.entry && this.expansion.sites.get(this.entry.name)!.homes
     const { document } = this
     if (homes === undefined) return [...new Set(this.hosts.flatMap((host) => listenersOf(document, host)))]
     return document.listeners.filter(({ name }) => homes.some((home) => home.listener.name === name)) as HttpListener[]
@@ -136,8 +148,8 @@ export class SiteDraft {
   }
 
   /** Replaces sections of the expanded document, and stores the result. */
-  setExpanded(sections: Partial<ConfigurationDocument>): void {
-    const result = withExpandedEdits(this.stored, { ...this.document, ...sections })
+  setExpanded(sections: Partial<ExpandedDocument>): void {
+    const result = withExpandedEdits(this.expansion, { ...this.document, ...sections })
     if (result.ok) this.stored = result.document
     else this.out.problems.push(...result.problems)
   }
@@ -171,7 +183,7 @@ export class SiteDraft {
     else if (!this.#isConverted) {
       this.#isConverted = true
       const result = yield* convertSites(
-        this.stored,
+        this.revision,
         [host, ...namesBelow(this)],
         certificateFinder(document, this.store),
       )

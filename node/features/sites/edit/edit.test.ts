@@ -5,7 +5,6 @@ import { authorize } from '../../../changes/authorization/authorize.ts'
 import { listenerChanges } from '../../../changes/effects/predecessors.ts'
 import { shadowedRoutes } from '../../../changes/effects/shadowed-routes.ts'
 import { exposureHazards } from '../../../changes/exposure/effects.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { maintenanceScopeOf } from '../../../config/sites/maintenance-scope.ts'
@@ -18,6 +17,7 @@ import { editSite } from './edit.ts'
 import { setMaintenance } from './maintenance.ts'
 import { type Origin, originOf } from './origin.ts'
 import { settingsOf } from './settings.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 const [shop, www] = ['shop.a.test', 'www.b.test']
 const stored: Record<string, string[]> = {
@@ -48,15 +48,18 @@ const changed = (document: ConfigurationDocument, change: Change, host = shop) =
   outcomeOf(document, host, store, change).document
 const converted = (document: ConfigurationDocument) => changed(document, (draft) => draft.convert())
 const withRoutes = (routes: object[], fields = {}) => valid({ listeners: [{ ...https, ...fields, routes }] })
-const listenerIn = (document: ConfigurationDocument) => expandSites(document).listeners[0]!
+const listenerIn = (document: ConfigurationDocument) => expandedOf(document).listeners[0]!
 const routesIn = (document: ConfigurationDocument) => listenerIn(document).routes
-const poolsIn = (document: ConfigurationDocument) => expandSites(document).pools
+const poolsIn = (document: ConfigurationDocument) => expandedOf(document).pools
 const edited = (document: ConfigurationDocument, body: EditBody, host = shop) =>
   changed(document, (draft) => editSite(draft, body), host)
 const removed = (document: ConfigurationDocument, query: RemovalQuery = {}, origin?: Origin) =>
   changed(document, removal(query, origin))
 const published = (before: ConfigurationDocument, body: Partial<PublishBody>) =>
-  valid(atOnce(publish(before, store, { hosts: [shop], servers: ['192.0.2.9'], monitor: {}, ...body })).site!.input)
+  valid(
+    atOnce(publish(revisionOf(before), store, { hosts: [shop], servers: ['192.0.2.9'], monitor: {}, ...body })).site!
+      .input,
+  )
 
 const acme = { accounts: [{ name: 'ca', ...newAccount }], certificates: [{ name: 'blog', hosts: ['blog.test'] }] }
 const roundTrips: Record<string, [object, Partial<PublishBody>]> = {
@@ -138,7 +141,7 @@ test('a new name is refused if it is taken, skips a guard or has no certificate'
 test('a rename reaches the redirect, the ACME order, the monitor and the health check', (t) => {
   const after = edited(published(valid({}), { acme: { newAccount } }), { hosts: ['https://WWW.b.test/'] })
   t.false(JSON.stringify(after).includes(shop))
-  t.like(expandSites(after), { acme: { certificates: [{ hosts: [www] }] }, monitors: [{ url: `https://${www}/` }] })
+  t.like(expandedOf(after), { acme: { certificates: [{ hosts: [www] }] }, monitors: [{ url: `https://${www}/` }] })
 })
 
 test('bug: WAF exclusions and the redirects of other sites follow a rename, and go with the site', (t) => {
@@ -237,18 +240,21 @@ test('bug: a canary gets its share on the route that serves, not on a disabled s
   const before = withRoutes([{ name: 'split', hosts: [shop], pools, enabled: false }, main])
   const after = changed(before, (draft) => setCanary(draft, { pool: 'old', percent: 10 }))
   t.like(routesIn(after), [{ pools }, { pools: [{ weight: 90 }, { weight: 10 }] }])
-  t.deepEqual(settingsOf(SiteDraft.of(before, shop, store)!).shares, [])
+  t.deepEqual(settingsOf(SiteDraft.of(revisionOf(before), shop, store)!).shares, [])
 })
 
 const api = { name: 'api', match: { pathRegex: '^/api/' }, pool: 'old' }
 const blog = { name: 'blog', hosts: [shop], paths: ['/blog'], pool: 'old' }
 const neighbor = { ...main, name: 'neighbor', hosts: [www] }
-const settingsIn = (document: ConfigurationDocument) => settingsOf(SiteDraft.of(document, shop, store)!)
+const settingsIn = (document: ConfigurationDocument) => settingsOf(SiteDraft.of(revisionOf(document), shop, store)!)
 const switched = (document: ConfigurationDocument, enabled: boolean) =>
   changed(document, (draft) => setMaintenance(draft, { enabled }))
 const isGranted = (site: string, before: ConfigurationDocument, after: ConfigurationDocument, right = 'maintenance') =>
-  authorize({ role: 'viewer', grants: () => [{ rights: [right], sites: [site], pools: [] }] }, before, after) ===
-  undefined
+  authorize(
+    { role: 'viewer', grants: () => [{ rights: [right], sites: [site], pools: [] }] },
+    revisionOf(before),
+    revisionOf(after),
+  ) === undefined
 
 test('bug: maintenance is one field of the site, also with hostless routes and the default pool', (t) => {
   const before = withRoutes([api, blog], { pool: 'shop' })
@@ -487,7 +493,7 @@ test('a removed site with a refusing rule does not fall through to the default p
 test('a site on a further port keeps the refusing rules of its listener and route', (t) => {
   const rules = [refusingRule]
   const before = withRoutes([{ ...main, rules }], { rules })
-  const added = expandSites(edited(before, { addAddress: { httpsPort: 8443 } })).listeners[1]!
+  const added = expandedOf(edited(before, { addAddress: { httpsPort: 8443 } })).listeners[1]!
   for (const owner of [added, added.routes[0]!]) t.deepEqual(owner.rules, before.listeners[0]!.rules)
 })
 
@@ -499,7 +505,7 @@ test('bug: a removed name that skips the rules of the default server does not fa
 const entry = { name: 'shop', hosts: [shop], certificate: 'wild', pool: 'shop', access }
 const withSites = (fields: object, ...sites: object[]) => valid({ listeners: [{ ...https, ...fields }], sites })
 const hardEffects = (before: ConfigurationDocument, after: ConfigurationDocument) =>
-  atOnce(exposureHazards(before, after, [])).filter(({ isHard }) => isHard)
+  atOnce(exposureHazards(revisionOf(before), revisionOf(after), [])).filter(({ isHard }) => isHard)
 
 test('bug: a name that a guarded site gives up is closed on the listener only if it would open its servers', (t) => {
   const wildcard = { name: 'all', hosts: ['*.a.test'], pool: 'shop' }
@@ -608,9 +614,16 @@ test('bug: a new route to the pool of a guarded default server is a hard effect,
   const defaultServer = { name: 'www', hosts: [www], match: { hostRegex: '.*' }, pool: 'www' }
   const sites = [{ name: 'www', hosts: [www], access: { denySources: ['192.0.2.99'] } }]
   const withFront = (...front: object[]) =>
-    expandSites(valid({ pools, sites, listeners: [{ ...https, routes: [...front, main, defaultServer] }] }))
+    expandedOf(valid({ pools, sites, listeners: [{ ...https, routes: [...front, main, defaultServer] }] }))
   const hardKinds = (pool: string) =>
-    atOnce(exposureHazards(withFront(), withFront({ name: 'new', hosts: ['new.a.test'], pool }), [], t.fail))
+    atOnce(
+      exposureHazards(
+        revisionOf(withFront()),
+        revisionOf(withFront({ name: 'new', hosts: ['new.a.test'], pool })),
+        [],
+        t.fail,
+      ),
+    )
       .filter(({ isHard }) => isHard)
       .map(({ kind }) => kind)
   t.deepEqual([hardKinds('www'), hardKinds('shop')], [['guard-bypassed'], []])

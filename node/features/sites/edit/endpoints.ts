@@ -2,7 +2,6 @@
 import type { Steps } from '../../../base/slices/steps.ts'
 import { hasOnlyDefaults } from '../../../config/adoption/front.ts'
 import { hasBudget } from '../../../config/adoption/site-tables.ts'
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import { Homes } from '../../../config/expansion/homes.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import { routeNameIn } from '../../../config/expansion/site-routes.ts'
@@ -195,7 +194,7 @@ function addEndpoint(
     return item ?? { listener: existing.name }
   }
   const others = routesWithDefault(model).filter(
-    (route) => originOf(expansionOf(stored), route)?.site !== draft.entry!.name,
+    (route) => originOf(draft.expansion, route)?.site !== draft.entry!.name,
   )
   const front = reachedRoutes(model, host).filter((route) => others.includes(route) && route.hosts.length === 0)
   if (item !== undefined && front.length === 0 && (declared === undefined || hasOnlyDefaults(declared))) return item
@@ -355,8 +354,7 @@ export function* removeAddress(draft: SiteDraft, text: string): Steps {
   const servesOthers = (listener: Listener): boolean =>
     routesWithDefault(listener).some(
       (route) =>
-        (isServing(route) || route.hosts.length > 0) &&
-        originOf(expansionOf(draft.stored), route)?.site !== draft.entry!.name,
+        (isServing(route) || route.hosts.length > 0) && originOf(draft.expansion, route)?.site !== draft.entry!.name,
     )
   const isByName = (listener: Listener): boolean => items.get(listener)![0]!.listener !== undefined
   const shared = touched.find((listener) => !gone.includes(listener) && isByName(listener) && servesOthers(listener))

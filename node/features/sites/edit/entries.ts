@@ -10,8 +10,10 @@ import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { same } from '../../../config/values/same.ts'
 import type { SiteDraft } from './draft.ts'
+import type { AnyDocument } from '../../../config/schema/document.ts'
 
-type Names = Pick<SiteDraft, 'stored' | 'hosts'>
+/** Only the policies of the entries are read, so any form will do. */
+type Names = Pick<SiteDraft, 'hosts'> & { readonly stored: Pick<AnyDocument, 'sites'> }
 
 /** The entries that apply to one of the names, also by a wildcard. */
 export const coveringEntries = ({ stored, hosts }: Names): SiteEntry[] => [

@@ -3,7 +3,6 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import { Model } from '../../../changes/exposure/model.ts'
 import type { MountLoss } from '../../../changes/exposure/mounts.ts'
 import { maxNeighbors, WaysAround } from '../../../changes/exposure/ways-around.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { siteGuardsOf } from '../../../config/sites/policy.ts'
@@ -35,14 +34,14 @@ export function* followMounts(draft: SiteDraft): Steps {
   }
   // Most changes leave the guards alone, and need no check of the whole document here.
   if (changedIn(draft.stored).length === 0) return
-  const checked = yield* checkSteps(draft.stored, original.stored)
+  const checked = yield* checkSteps(draft.stored, original.revision)
   if (!checked.ok) return
   const changed = changedIn(checked.document)
   if (changed.length === 0) return
   const replaced = before.filter(({ path }) => changed.some((part) => pathKey(part.path) === pathKey(path)))
   let { document } = checked
-  for (const loss of yield* mountsAround(yield* Model.of(expandSites(checked.document)), draft)) {
-    const other = SiteDraft.of(document, loss.open.view.host, draft.store)
+  for (const loss of yield* mountsAround(yield* Model.of(original.revision.next(checked.document)), draft)) {
+    const other = SiteDraft.of(original.revision.next(document), loss.open.view.host, draft.store)
     if (other === undefined || namesBelow(other).length > 0) continue
     // A name that only mounts the servers has its own reasons for the guards of the whole mount.
     const isOwner = !loss.guarded.view.mainServers.isDisjointFrom(loss.guarded.servers)

@@ -1,6 +1,6 @@
 /** Finds the guards on a site's routes that its entry in `sites` can express. Pure. */
 import type { Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
+import type { Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePath } from '../../../config/schema/site.ts'
 import { partsOf } from '../../../config/sites/policy.ts'
@@ -13,10 +13,10 @@ import { namesBelow, ownEntries, pathIn, pathKey } from './entries.ts'
 import { refusalOf } from './refusals.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type Fold, Folds } from './folds.ts'
-import { expandSites, expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import { copiedSite } from './stored-copies.ts'
 import type { SiteDraft } from './draft.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 type Guard = (typeof siteGuardNames)[number]
 type Field = Exclude<Guard, 'deny'>
@@ -82,11 +82,10 @@ export class SiteMoves {
   readonly #tables: readonly Table[]
   readonly #folds = new Folds((listener, route) => this.#isOwn({ listener, route }))
 
-  constructor(stored: ConfigurationDocument, hosts: readonly string[]) {
-    const document = expandSites(stored)
+  constructor({ stored, expanded: document, expansion }: Revision, hosts: readonly string[]) {
     this.#site = { stored, document, hosts }
     // The route of a path has only the guards that it inherits.
-    const isWritten = (route: Route): boolean => !originOf(expansionOf(stored), route)?.field.startsWith('/paths/')
+    const isWritten = (route: Route): boolean => !originOf(expansion, route)?.field.startsWith('/paths/')
     this.#tables = hosts.flatMap((host) =>
       listenersOf(document, host).map((listener) => ({
         listener,

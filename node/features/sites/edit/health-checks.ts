@@ -1,11 +1,10 @@
 /** Keeps a name out of the health checks of pools that no longer serve it. Their servers may soon refuse it. Pure. */
-import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Pool } from '../../../config/schema/document.ts'
 import { isHttp, listenersOf, namesOn, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { poolsOf } from '../../../config/sites/route-hosts.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 import { referencesIn } from '../../../config/sites/references.ts'
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 
 const nameIn = (header: string): string => header.toLowerCase().replace(/:\d+$/, '')
@@ -34,7 +33,7 @@ export function withOwnChecks(draft: SiteDraft, pool: Pool): Pool {
   return host === undefined || stale.length === 0 ? pool : withCheckHost(draft, pool, stale, host)
 }
 
-function hostServedBy({ listeners }: ConfigurationDocument, pool: string): string | undefined {
+function hostServedBy({ listeners }: ExpandedDocument, pool: string): string | undefined {
   for (const listener of listeners.filter(isHttp)) {
     const routes = new Set(routesWithDefault(listener).filter((route) => poolsOf(route).includes(pool)))
     if (routes.size === 0) continue
@@ -49,7 +48,7 @@ function hostServedBy({ listeners }: ConfigurationDocument, pool: string): strin
 /** @param kept the names that the site still has */
 export function updateChecks(draft: SiteDraft, kept: readonly string[]): void {
   const { document, original, out } = draft
-  const poolsIn = (one: ConfigurationDocument, hosts: readonly string[]): Set<string> =>
+  const poolsIn = (one: ExpandedDocument, hosts: readonly string[]): Set<string> =>
     new Set(
       hosts.flatMap((host) =>
         listenersOf(one, host).flatMap((listener) => reachedRoutes(listener, host).flatMap(poolsOf)),
@@ -59,10 +58,7 @@ export function updateChecks(draft: SiteDraft, kept: readonly string[]): void {
   const pools = document.pools.map((pool) => {
     const { name } = pool
     // The check of a site's own servers follows its names by itself, also while the site is redirected.
-    if (
-      originOf(expansionOf(draft.stored), pool) !== undefined &&
-      checkedHosts(pool).every((host) => kept.includes(host))
-    )
+    if (originOf(draft.expansion, pool) !== undefined && checkedHosts(pool).every((host) => kept.includes(host)))
       return pool
     const isLeft = former.has(name) && !own.has(name)
     const stale = checkedHosts(pool).filter((host) => original.hosts.includes(host) && (isLeft || !kept.includes(host)))

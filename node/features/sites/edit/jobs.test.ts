@@ -2,7 +2,6 @@ import test from 'ava'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { compareGuards } from '../../../changes/exposure/compare.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { validateInput } from '../../../config/typed.ts'
 import type { EditBody } from '../api-schemas.ts'
@@ -10,6 +9,7 @@ import { outcomeOf } from '../testing/drafts.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { settingsOf } from './settings.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 const [shop, blog, old] = ['shop.a.test', 'blog.a.test', 'old.b.test']
 const stored: Record<string, string[]> = { wild: ['*.a.test'], old: [old] }
@@ -39,10 +39,11 @@ const published = outcomeOf(on(http([upgrade]), https([admin, main, other])), sh
   draft.convert(),
 ).document
 const listenerAt = (document: ConfigurationDocument, port: number, vip = 'main') =>
-  expandSites(document).listeners.find((one) => one.port === port && (one.vip ?? one.address) === vip)!
+  expandedOf(document).listeners.find((one) => one.port === port && (one.vip ?? one.address) === vip)!
 const routesOf = (document: ConfigurationDocument, port: number, host = shop) =>
   reachedRoutes(listenerAt(document, port), host)
-const settings = (document: ConfigurationDocument, host = shop) => settingsOf(SiteDraft.of(document, host, store)!)
+const settings = (document: ConfigurationDocument, host = shop) =>
+  settingsOf(SiteDraft.of(revisionOf(document), host, store)!)
 const refusal = (code: string) => ({ message: new RegExp(` site\\.${code}`) })
 
 const applied = (document: ConfigurationDocument, body: EditBody, host = shop) =>
@@ -51,7 +52,7 @@ const applied = (document: ConfigurationDocument, body: EditBody, host = shop) =
 /** Fails if the edit opens a guard. */
 function edited(document: ConfigurationDocument, body: EditBody, host = shop): ConfigurationDocument {
   const next = applied(document, body, host)
-  const { opened } = atOnce(compareGuards(expandSites(document), expandSites(next)))
+  const { opened } = atOnce(compareGuards(revisionOf(document), revisionOf(next)))
   if (opened.length > 0) throw new Error(`opened ${JSON.stringify(opened)}`)
   return next
 }
@@ -141,7 +142,7 @@ test('a second address joins a declared listener that serves only the site, and 
   const logged = { accessLog: { format: 'json' } }
   for (const limit of [{ rateLimit: { requests: 5 } }, { maxConnectionsPerSource: 5 }]) {
     const alone = edited(on(http([main], { ...logged, ...limit })), body)
-    t.like(expandSites(alone).listeners, [{ vips: ['main'], addresses: ['192.0.2.2'], ...logged, ...limit }, undefined])
+    t.like(expandedOf(alone).listeners, [{ vips: ['main'], addresses: ['192.0.2.2'], ...logged, ...limit }, undefined])
     t.throws(() => edited(on(http([main, other], limit)), body), refusal('listenerShared'))
   }
   const shared = edited(on(http([main, other], logged)), body)
@@ -198,10 +199,10 @@ test('a redirected name gets an order of its own, and an alias leaves the site',
     listeners: [https([{ ...main, hosts: [shop, blog] }], ['shop'])],
   })
   const after = edited(before, { redirectFrom: { hosts: [old, blog] } })
-  t.like(expandSites(after).acme!.certificates, [{ name: 'shop', hosts: [shop] }, { hosts: [old, blog] }])
+  t.like(expandedOf(after).acme!.certificates, [{ name: 'shop', hosts: [shop] }, { hosts: [old, blog] }])
   t.deepEqual(settings(after).hosts, [shop])
   t.is(
-    expandSites(edited(after, { redirectTo: '' }, old)).acme!.certificates.some(({ hosts }) => hosts.includes(old)),
+    expandedOf(edited(after, { redirectTo: '' }, old)).acme!.certificates.some(({ hosts }) => hosts.includes(old)),
     false,
   )
 })

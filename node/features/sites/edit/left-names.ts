@@ -1,6 +1,5 @@
 /** Deals with what depends on the names that a site gives up. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
-import { effectiveDocument } from '../../../config/expansion/effective.ts'
 import { poolsIn } from '../../../config/expansion/expanded-site.ts'
 import { firstExactHost } from '../../../config/expansion/own-pools.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
@@ -66,7 +65,7 @@ function* opensServers(
       )
       if (!restricts(without(entry, ...kept))) continue
       // The name may be below a wildcard with the same guards, or be an unknown host that must pass them.
-      const { byListener } = yield* derivedGuardsOf(effectiveDocument(document))
+      const { byListener } = yield* derivedGuardsOf(draft.revision.effective)
       const derived = byListener.get(listener.name)?.get(listener.routes.includes(route) ? route.name : '')
       const names = routeHostsCovering(host).some((one) => derived?.owners.has(one)) ? [] : (derived?.sites ?? [])
       const sites = siteIndexOf(document.sites)

@@ -8,7 +8,6 @@ import { clientsFor } from '../../../changes/exposure/clients.ts'
 import { isServed } from '../../../changes/exposure/view.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { unenforcedSiteWarnings } from '../../../config/submission/unenforced-sites.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { convert } from '../../../import/import.ts'
 import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
 import { adopt } from '../adopt/adopt.ts'
@@ -19,6 +18,7 @@ import { outcomeOf, valid, type Change } from '../testing/drafts.ts'
 import { SiteDraft } from './draft.ts'
 import { resultsOf } from './results.ts'
 import { editSite } from './edit.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 const store = { certificates: [], hostsOf: () => undefined }
 const [office, branch, stranger] = ['10.1.0.5', '10.2.0.5', '203.0.113.9']
@@ -52,12 +52,12 @@ const edited = (document: ConfigurationDocument, body: EditBody = { rules: [moun
 const allowed = (document: ConfigurationDocument, host: string, body: AccessBody) =>
   changed(document, host, (draft) => setAccess(draft, body))
 const waysIn = (document: ConfigurationDocument) =>
-  [...atOnce(surveyOf(expandSites(document))).ways.values()].flat().map(({ url }) => url)
+  [...atOnce(surveyOf(revisionOf(document))).ways.values()].flat().map(({ url }) => url)
 
 /** Those of the three clients that get in, with a `?` if they need a password. */
 function visitors(document: ConfigurationDocument, url: string): string[] {
   const { host, pathname: path } = new URL(`http://${url}`)
-  const view = atOnce(Model.of(expandSites(document))).view(expandSites(document).listeners[0]!, host)
+  const view = atOnce(Model.of(revisionOf(document))).view(expandedOf(document).listeners[0]!, host)
   atOnce(clientsFor(view.prefixes, []))
   return [office, branch, stranger].flatMap((address) => {
     const trace = view.trace({ path, method: 'GET' }, { address, isPublic: false })
@@ -81,7 +81,7 @@ test('bug: a mount gets the guards and exceptions of its servers, and the change
   const after = edited(before)
   t.deepEqual(visitors(after, 'shop.test/blog/WP-admin/x'), [office])
   for (const path of ['/blog/', '/blog/wp-admin/ajax']) t.deepEqual(visitors(after, `shop.test${path}`), everyone)
-  t.deepEqual([atOnce(exposureHazards(expandSites(before), expandSites(after), [])), waysIn(after)], [[], []])
+  t.deepEqual([atOnce(exposureHazards(revisionOf(before), revisionOf(after), [])), waysIn(after)], [[], []])
   t.deepEqual(edited(after, { rules: [{ path: '/blog', pool: 'shop-blog' }] }), after)
 })
 
@@ -114,11 +114,11 @@ test('guards on routes are copied too, and one that cannot be copied needs a con
 })
 
 test('a guard that cannot follow a mount names the way around it, and the rule then copies it', (t) => {
-  const draft = SiteDraft.of(edited(withPolicies({})), 'blog.test', store)!
+  const draft = SiteDraft.of(revisionOf(edited(withPolicies({}))), 'blog.test', store)!
   setAccess(draft, { path: '/wp-admin', allow: [office] })
   const document = valid(draft.stored)
   t.regex(
-    atOnce(resultsOf(draft, expandSites(document))).at(-1)!.text,
+    atOnce(resultsOf(draft, revisionOf(document))).at(-1)!.text,
     /shop\.test\/blog\/wp-admin leads to the same path/,
   )
   t.deepEqual(waysIn(edited(document)), [])
@@ -136,7 +136,7 @@ test('bug: the redirects and cookies of a mounted application stay below its pat
     listeners: [web([{ ...shop, rewriteRedirects: true }], { rewriteResponse: { cookieSecure: true } })],
   })
   const after = edited(before)
-  const { rewrite, rewriteResponse, rewriteRedirects, paths } = expandSites(after).listeners[0]!.routes[0]!
+  const { rewrite, rewriteResponse, rewriteRedirects, paths } = expandedOf(after).listeners[0]!.routes[0]!
   const responseTo = (field: string): string | undefined => {
     const route = { name: 'r', pool: 'web', paths, rewrite, rewriteResponse, rewriteRedirects }
     const proxy = FakeProxy.with(1, { routes: [route] }, { members: [{ name: 'a', address: '192.0.2.1', port: 8001 }] })
@@ -162,7 +162,7 @@ test('bug: the redirects and cookies of a mounted application stay below its pat
     { ...mount, replacePrefix: '/blog' },
     { path: '/blog/api', pool: 'shop' },
   ])
-    t.is(expandSites(edited(after, { rules: [rule] })).listeners[0]!.routes[0]!.rewriteResponse, undefined)
+    t.is(expandedOf(edited(after, { rules: [rule] })).listeners[0]!.routes[0]!.rewriteResponse, undefined)
 })
 
 function imported(text: string, format: 'nginx' | 'haproxy'): ConfigurationDocument {
@@ -181,7 +181,7 @@ const haproxy = (line: string) =>
     'haproxy',
   )
 const adopted = (document: ConfigurationDocument) =>
-  atOnce(adopt(document, ['app.test'], store, new Findings())).document
+  atOnce(adopt(revisionOf(document), ['app.test'], store, new Findings())).document
 
 for (const [title, path, before] of [
   ['an nginx location', '/manager', nginx(`location /manager/ { ${list} ${pass} }`)],
@@ -196,7 +196,7 @@ for (const [title, path, before] of [
     const after = adopted(before)
     t.deepEqual(adopted(after), after)
     t.deepEqual(
-      atOnce(exposureHazards(expandSites(before), expandSites(after), [])).filter(({ isHard }) => isHard),
+      atOnce(exposureHazards(revisionOf(before), revisionOf(after), [])).filter(({ isHard }) => isHard),
       [],
     )
     const { document } = allowed(after, 'app.test', body)
@@ -233,7 +233,7 @@ test('a client that the list of the whole site refuses cannot be allowed for a p
 
 test('a host in `sites` that no listener serves gets a warning', (t) => {
   const fieldsFor = (site: object, ...listeners: object[]) =>
-    unenforcedSiteWarnings(valid({ pools, listeners, sites: [{ name: 's', access, ...site }] })).map(
+    unenforcedSiteWarnings(revisionOf(valid({ pools, listeners, sites: [{ name: 's', access, ...site }] }))).map(
       ({ field }) => field,
     )
   const hosts = ['shop.test', 'shpo.test', '*.test']
@@ -269,7 +269,7 @@ test('bug: a guard that is added or narrowed after the mount holds there too', (
 })
 
 const hardEffects = (before: ConfigurationDocument, after: ConfigurationDocument) =>
-  atOnce(exposureHazards(expandSites(before), expandSites(after), [])).flatMap(({ isHard, kind, message }) =>
+  atOnce(exposureHazards(revisionOf(before), revisionOf(after), [])).flatMap(({ isHard, kind, message }) =>
     isHard ? `${kind}: ${message.text}` : [],
   )
 const guardedAt = (path: string, allowSources = [office, branch]) => ({ paths: [{ path, access: { allowSources } }] })

@@ -10,7 +10,6 @@ import type { MountLoss } from '../../../changes/exposure/mounts.ts'
 import { describeGuard, exampleOf } from '../../../changes/exposure/texts.ts'
 import { hasGuards } from '../../../changes/exposure/view.ts'
 import { maxNeighbors, WaysAround } from '../../../changes/exposure/ways-around.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { unknownHost } from '../../../config/sites/derived-guards.ts'
 import { siteGuardsOf } from '../../../config/sites/policy.ts'
@@ -24,7 +23,7 @@ import { SiteMoves } from './guard-moves.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 import { changeEntry, namesBelow, pathIn, pathKey, withPath } from './entries.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 type Guard = NonNullable<SitePath['except']>[number]
 
@@ -45,14 +44,15 @@ function* lossesAt(model: Model, host: string, path: string): Steps<MountLoss[]>
 /** Call after the rule is in the draft. `checkMounts` refuses the edit if a restriction is still missing. */
 export function* carryGuards(draft: SiteDraft, path: string): Steps {
   if (!hasGuards(draft.original.document) || draft.out.problems.length > 0) return
-  const checked = yield* checkSteps(draft.stored, draft.original.stored)
+  const checked = yield* checkSteps(draft.stored, draft.original.revision)
   if (!checked.ok) return
-  const document = expandSites(checked.document)
-  const losses = yield* lossesAt(yield* Model.of(document), draft.host, path)
+  const next = draft.original.revision.next(checked.document)
+  const document = next.expanded
+  const losses = yield* lossesAt(yield* Model.of(next), draft.host, path)
   // The site's own guards may happen to cover the mount, but they change without regard to the mounted application.
   const sites = document.sites?.filter(({ hosts }) => !hosts.every((host) => draft.hosts.includes(host)))
   if (sites !== undefined && sites.length < document.sites!.length)
-    losses.push(...(yield* lossesAt(yield* Model.of({ ...document, sites }), draft.host, path)))
+    losses.push(...(yield* lossesAt(yield* Model.of(next.withExpanded({ ...document, sites })), draft.host, path)))
   const isConfirmed = (loss: MountLoss): boolean => draft.bypass.confirmed.includes(bypassNameOf(loss))
   for (const loss of losses.filter(isConfirmed)) draft.bypass.needed.add(bypassNameOf(loss))
   // The policy of a wildcard would apply to the sites below it too.
@@ -63,7 +63,7 @@ export function* carryGuards(draft: SiteDraft, path: string): Steps {
   )
   for (const [loss] of sources.values()) {
     const paths = new Set<string>()
-    for (const policy of policiesOf(checked.document, loss!))
+    for (const policy of policiesOf(next, loss!))
       changeEntry(draft, (entry) => withCopies(entry, translated(policy, loss!), paths))
     const params = { host: loss!.guarded.view.host, paths: [...paths] }
     if (paths.size > 0) draft.out.steps.push(siteMessages.carriesGuards(params))
@@ -73,9 +73,9 @@ export function* carryGuards(draft: SiteDraft, path: string): Steps {
 }
 
 /** The guarded name's entries, and what adoption would make of the guards on its routes. The empty path is the site. */
-function policiesOf(stored: ConfigurationDocument, { guarded: { view, servers } }: MountLoss): SitePath[][] {
+function policiesOf(revision: Revision, { guarded: { view, servers } }: MountLoss): SitePath[][] {
   const { host, listener, model, mainServers } = view
-  const { moves } = new SiteMoves(stored, [...new Set([...aliasesOf(expandSites(stored), host), host])])
+  const { moves } = new SiteMoves(revision, [...new Set([...aliasesOf(revision.expanded, host), host])])
   const policies = [
     ...model.sites.covering(host, listener.name).map((site) => [{ ...site, path: '' }, ...(site.paths ?? [])]),
     ...moves.map(({ parts }) => [...parts]),
@@ -136,9 +136,9 @@ export function withCopies(entry: SitePolicy, parts: readonly SitePath[], change
  * Refuses a new rule that avoids a restriction, and names the mounts that avoid a new guard of the site.
  * @param statements collects each statement once
  */
-export function* checkMounts(draft: SiteDraft, next: ConfigurationDocument, statements: Map<string, Message>): Steps {
+export function* checkMounts(draft: SiteDraft, next: Revision, statements: Map<string, Message>): Steps {
   const { forwardedPaths, guardedPaths, host, hosts, bypass, out } = draft
-  if (forwardedPaths.size + guardedPaths.length === 0 || !hasGuards(next)) return
+  if (forwardedPaths.size + guardedPaths.length === 0 || !hasGuards(next.expanded)) return
   const model = yield* Model.of(next)
   // Imports refuse TRACE on the whole listener, which is no guard of one application.
   const restricts = (loss: MountLoss): boolean => keepsClientsOut(loss) && loss.open.probe.method !== 'TRACE'

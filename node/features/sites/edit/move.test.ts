@@ -3,7 +3,6 @@ import { coded, type Message } from '../../../../messages/message.ts'
 import { healthMessages } from '../../../../messages/en/health.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Member, Pool } from '../../../config/schema/document.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { withIntent } from '../../../config/operational/intents.ts'
 import { without } from '../../../config/values/fields.ts'
 import { tryNewServers } from '../api-new-servers.ts'
@@ -14,6 +13,7 @@ import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { previousOf } from './previous.ts'
 import { settingsOf } from './settings.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 interface Outcome {
   readonly draft: SiteDraft
@@ -37,7 +37,7 @@ const path = (name: string): object => ({ name, hosts, paths: [`/${name}`], pool
 
 const siteOf = (pools: object[], routes: object[] = [main]): ConfigurationDocument =>
   valid({ pools, listeners: [{ name: 'web', address: '127.0.0.1', port: 8080, routes }] })
-const draftOf = (document: ConfigurationDocument): SiteDraft => SiteDraft.of(document, hosts[0]!, store)!
+const draftOf = (document: ConfigurationDocument): SiteDraft => SiteDraft.of(revisionOf(document), hosts[0]!, store)!
 const textOf = (messages: readonly Message[]): string => messages.map(({ text }) => text).join('\n')
 
 function changed(before: ConfigurationDocument, body: EditBody | CanaryBody): Outcome {
@@ -48,13 +48,13 @@ function changed(before: ConfigurationDocument, body: EditBody | CanaryBody): Ou
 }
 
 const poolNamed = (document: ConfigurationDocument, name: string) =>
-  expandSites(document).pools.find((pool) => pool.name === name)!
+  expandedOf(document).pools.find((pool) => pool.name === name)!
 const membersIn = (document: ConfigurationDocument, ...names: string[]): string[] =>
   (names.length === 0 ? ['blue'] : names)
     .map((name) => poolNamed(document, name))
     .map(({ members }) => members.map(({ address, state }) => address.slice(8) + (state === 'drain' ? '~' : '')).join())
 const poolsIn = (document: ConfigurationDocument): string[] =>
-  expandSites(document).listeners[0]!.routes.map(
+  expandedOf(document).listeners[0]!.routes.map(
     ({ pool, pools }) => pool ?? pools!.map((one) => `${one.pool} ${one.weight}`).join(),
   )
 
@@ -186,7 +186,7 @@ test('bug: a move is refused if no new server works, unless it is forced or only
   })
   const trialOf = async (body: EditBody | CanaryBody): Promise<string> => {
     const { draft, document } = changed(siteOf([poolOf('blue', [1]), poolOf('dead', [9])]), body)
-    const passed = await tryNewServers(draft, expandSites(document), { tryMember })
+    const passed = await tryNewServers(draft, expandedOf(document), { tryMember })
     return draft.out.problems[0]?.field ?? `${passed.length} passed, ${draft.out.warnings.length} failed`
   }
   t.is(await trialOf({ servers: [server(9)] }), '/servers')

@@ -4,7 +4,6 @@ import type { Listener, Route } from '../../../config/schema/document.ts'
 import { restricts } from '../../../config/sites/derived-guards.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { without } from '../../../config/values/fields.ts'
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import type { EntryRoute } from '../../../config/schema/site-routing.ts'
 import { updateExclusions } from './exclusion-hosts.ts'
@@ -77,13 +76,13 @@ function refuseRoutesElsewhere({ stored, listeners, host, out }: SiteDraft, adde
  * A site that has only some paths gets all the routes that take its other requests.
  */
 function routesWithCopies(
-  { stored, listeners, entry }: SiteDraft,
+  { expansion, listeners, entry }: SiteDraft,
   model: string,
   added: readonly string[],
 ): EntryRoute[] {
   const { name: site, routes: own = [] } = entry!
   const names = new Set(own.map(({ name }) => name))
-  const siteOf = (route: Route): string | undefined => originOf(expansionOf(stored), route)?.site
+  const siteOf = (route: Route): string | undefined => originOf(expansion, route)?.site
   const [front, behind]: [EntryRoute[], EntryRoute[]] = [[], []]
   for (const listener of listeners) {
     const copy = ({ hosts: _hosts, match, ...route }: Route): EntryRoute => {

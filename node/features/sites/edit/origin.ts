@@ -1,18 +1,19 @@
 /** Finds the revision that added a site, which tells what came with it. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { expansionSteps } from '../../../config/expansion/expand.ts'
+import type { ConfigurationDocument, ExpandedDocument } from '../../../config/schema/document.ts'
 import { hasRouting } from '../../../config/expansion/site-routes.ts'
 import { siteNames } from '../../../config/sites/reach.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 /** The expanded documents before and after that revision. */
 export interface Origin {
-  readonly before: ConfigurationDocument
-  readonly after: ConfigurationDocument
+  readonly before: ExpandedDocument
+  readonly after: ExpandedDocument
 }
 
 export interface History {
   readonly revision: number
+  readonly active: Revision
   documentSteps(revision: number): Steps<ConfigurationDocument | undefined>
 }
 
@@ -23,22 +24,20 @@ export function* originOf(history: History, hosts: readonly string[]): Steps<Ori
     const revision = Math.max(present - step, Math.floor((absent + present) / 2))
     const document = yield* history.documentSteps(revision)
     yield
-    if (document !== undefined && (yield* hasSite(document, hosts))) present = revision
+    if (document !== undefined && (yield* hasSite(history.active.next(document), hosts))) present = revision
     else absent = revision
     yield
   }
   const before = yield* history.documentSteps(absent)
   yield
   const after = yield* history.documentSteps(present)
-  return before && after && { before: yield* expanded(before), after: yield* expanded(after) }
+  if (before === undefined || after === undefined) return undefined
+  const [was, now] = [yield* history.active.next(before).expand(), yield* history.active.next(after).expand()]
+  return { before: was.document, after: now.document }
 }
 
-function* expanded(stored: ConfigurationDocument): Steps<ConfigurationDocument> {
-  return (yield* expansionSteps(stored)).document
-}
-
-function* hasSite(stored: ConfigurationDocument, hosts: readonly string[]): Steps<boolean> {
+function* hasSite(revision: Revision, hosts: readonly string[]): Steps<boolean> {
   const isOwn = (name: string): boolean => hosts.includes(name)
-  if (stored.sites?.some((entry) => entry.hosts.some(isOwn) && hasRouting(entry))) return true
-  return siteNames(yield* expanded(stored)).some(isOwn)
+  if (revision.stored.sites?.some((entry) => entry.hosts.some(isOwn) && hasRouting(entry))) return true
+  return siteNames((yield* revision.expand()).document).some(isOwn)
 }

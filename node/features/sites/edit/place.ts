@@ -1,5 +1,4 @@
 /** Reads where a site is to listen. Pure. */
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import { freeName } from '../../../config/sites/route-hosts.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import type { ListenerPlace } from '../../../config/values/listener-address.ts'
@@ -23,9 +22,7 @@ export function placeOf(
     out.trace(`/vips/${vips.length}`, '/newVip')
     out.steps.push(siteMessages.addsVip({ name, address: newVip }))
     // The sites that name no place have been on all addresses, and would move to the first VIP.
-    for (const site of vips.length === 0
-      ? [...expansionOf(draft.stored).sites.values()].map((one) => one.site.entry)
-      : [])
+    for (const site of vips.length === 0 ? [...draft.expansion.sites.values()].map((one) => one.site.entry) : [])
       if ((site.listen ?? site.listeners) === undefined)
         draft.replaceEntry(site, { ...site, listen: [{ address: '0.0.0.0' }] })
     const added = { name, address: canonical(bare), ...(prefix === undefined ? {} : { prefixLength: Number(prefix) }) }

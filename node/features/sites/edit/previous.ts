@@ -1,6 +1,5 @@
 /** Finds the servers that a site had before its last move. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
-import { expansionSteps } from '../../../config/expansion/expand.ts'
 import { same } from '../../../config/values/same.ts'
 import type { SiteSettings } from '../api-schemas.ts'
 import { SiteDraft } from './draft.ts'
@@ -19,8 +18,9 @@ export function* previousOf(history: History, draft: SiteDraft): Steps<SiteSetti
     yield
     const document = yield* history.documentSteps(revision)
     yield
-    if (document !== undefined) yield* expansionSteps(document)
-    const earlier = document && SiteDraft.of(document, draft.host, draft.store)
+    const version = document && draft.original.revision.next(document)
+    if (version !== undefined) yield* version.expand()
+    const earlier = version && SiteDraft.of(version, draft.host, draft.store)
     if (earlier === undefined) return undefined
     const old = mainPoolOf(earlier)
     if (old === undefined || same(serversOf(earlier, old).toSorted(), present)) continue

@@ -1,6 +1,6 @@
 /** Follows redirects to find loops. Pure. */
 import { unnamed } from '../../../changes/exposure/probes.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import { isHttp, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { isBelow, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { defaultPorts } from '../../../config/values/server-url.ts'
@@ -12,7 +12,7 @@ import type { SiteDraft } from './draft.ts'
 const maxHops = 20
 
 /** Where the cluster redirects a request. Undefined: it does not, or that depends on variables. */
-function nextUrl(document: ConfigurationDocument, url: URL): URL | undefined {
+function nextUrl(document: ExpandedDocument, url: URL): URL | undefined {
   const protocol = url.protocol === 'http:' ? 'http' : 'https'
   const port = Number(url.port) || defaultPorts[protocol]
   const own = listenersOf(document, url.hostname)

@@ -3,11 +3,10 @@ import { coded, type Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { separateRedirect } from './separate-redirect.ts'
 import { hasRouting } from '../../../config/expansion/site-routes.ts'
-import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument, Listener } from '../../../config/schema/document.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { namesOn, routesWithDefault, siteNames } from '../../../config/sites/reach.ts'
-import { expansionSteps } from '../../../config/expansion/expand.ts'
 import { referencesIn } from '../../../config/sites/references.ts'
 import { poolsOf } from '../../../config/sites/route-hosts.ts'
 import { sameValue } from '../../../config/values/compare.ts'
@@ -37,7 +36,7 @@ interface Options extends RemovalQuery {
   readonly isAdministrator: boolean
 }
 
-type Has = (document: ConfigurationDocument) => boolean
+type Has = (document: ExpandedDocument) => boolean
 
 const named = (name: string) => (one: { readonly name: string }) => one.name === name
 
@@ -54,7 +53,7 @@ class Removal {
   readonly #parts: RemovalPart[] = []
   readonly #entry: SiteEntry
   /** The expanded document with the site, and its listeners there. */
-  readonly #before: ConfigurationDocument
+  readonly #before: ExpandedDocument
   readonly #listeners: readonly Listener[]
 
   constructor(draft: SiteDraft, options: Options) {
@@ -73,7 +72,7 @@ class Removal {
       (host) => host !== draft.host && !this.#offer(`name/${host}`, siteMessages.removesAlias({ host }), true),
     )
     const hosts = entry.hosts.filter((host) => !kept.includes(host))
-    const certificates = certificatesOf(draft.stored, entry)
+    const certificates = certificatesOf(draft.revision, entry)
     const pools = [
       ...draft.routes.flatMap(({ route }) => poolsOf(route)),
       ...referencesIn(entry, 'pool'),
@@ -84,7 +83,7 @@ class Removal {
       kept.length === 0 ? siteMessages.removesSite({ name: entry.name }) : siteMessages.resultNames({ hosts: kept }),
     )
     draft.results.push(siteMessages.resultRemoved({ hosts }))
-    yield* expansionSteps(draft.stored)
+    yield* draft.revision.expand()
     if (kept.length > 0) {
       Object.assign(draft, { host: kept[0], hosts: kept })
       retarget(draft, hosts)
@@ -113,7 +112,7 @@ class Removal {
       ]
       // Each reads the whole expanded document.
       for (const step of steps) {
-        yield* expansionSteps(draft.stored)
+        yield* draft.revision.expand()
         yield step()
       }
     }
@@ -306,7 +305,7 @@ class Removal {
   #restoreOrders(): void {
     const { origin } = this.#options
     const { document, stored } = this.#draft
-    const frameOf = ({ acme, listeners }: ConfigurationDocument): unknown => [
+    const frameOf = ({ acme, listeners }: ExpandedDocument): unknown => [
       acme?.accounts,
       listeners.map(({ port }) => port),
     ]

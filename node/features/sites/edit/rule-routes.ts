@@ -1,5 +1,4 @@
 /** Reads the routes of a site as path rules. Pure. */
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import type { Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
@@ -46,9 +45,9 @@ export const addsSlash = ({ match, redirect }: Route | EntryRoute, path: string)
   redirect?.path === `${path}/` && match?.pathsExact?.join() === path
 
 /** The rewrite of the rule that a site has from a route for other hosts too. It stays when the path gets other servers. */
-export function sharedRewrite({ stored, main, host, entry }: SiteDraft, path: string): Route['rewrite'] {
+export function sharedRewrite({ expansion, main, host, entry }: SiteDraft, path: string): Route['rewrite'] {
   const taker = main && reachedRoutes(main.listener, host).find((route) => takesAll(route, path))
-  const isShared = taker && prefixOfRule(taker) === path && originOf(expansionOf(stored), taker)?.site !== entry!.name
+  const isShared = taker && prefixOfRule(taker) === path && originOf(expansion, taker)?.site !== entry!.name
   return isShared ? taker.rewrite : undefined
 }
 
@@ -61,7 +60,7 @@ export function overtake(draft: SiteDraft, path: string): void {
     for (const host of draft.hosts) {
       const routes = reachedRoutes(listener, host)
       const taker = routes.find((route) => takesAll(route, path))
-      if (taker === undefined || originOf(expansionOf(draft.stored), taker) !== undefined) continue
+      if (taker === undefined || originOf(draft.expansion, taker) !== undefined) continue
       if (!routes.some((route) => route !== taker && isServing(route))) continue
       if (isDenyRoute(taker) || refusesByRule(taker)) draft.skipGuard(taker.name, listener.name)
       before.add(taker.name)
@@ -72,10 +71,10 @@ export function overtake(draft: SiteDraft, path: string): void {
 
 /** The listener's own routes come first. They may keep some requests of the path, but not all, and none of a refused one. */
 export function checkReached(draft: SiteDraft, path: string, field: string): void {
-  const { host, stored, out } = draft
+  const { host, expansion, out } = draft
   for (const listener of draft.listeners) {
     const routes = reachedRoutes(listener, host)
-    const isOwn = (route: Route): boolean => originOf(expansionOf(stored), route)?.site === draft.entry!.name
+    const isOwn = (route: Route): boolean => originOf(expansion, route)?.site === draft.entry!.name
     const own = routes.findIndex((route) => isOwn(route) && prefixOfRule(route) === path)
     const isRewritten = rulesFor(listener.rules, host).some(
       (one) =>
@@ -102,9 +101,9 @@ export function checkReached(draft: SiteDraft, path: string, field: string): voi
 
 /** Routes of the entry that go must be confirmed if they keep clients out. A redirect does so behind a route for some clients. */
 export function confirmLostGuards(draft: SiteDraft, gone: readonly EntryRoute[], path: string): void {
-  const { entry, routes, stored } = draft
+  const { entry, routes, expansion } = draft
   for (const [at, { listener, route }] of routes.entries()) {
-    const { site, field } = originOf(expansionOf(stored), route) ?? {}
+    const { site, field } = originOf(expansion, route) ?? {}
     if (site !== entry!.name || !gone.some((one) => field === `/routes/${entry!.routes!.indexOf(one)}`)) continue
     const allowsSome = routes
       .slice(0, at)

@@ -2,7 +2,6 @@
 import { addressesOf } from '../../../config/values/listener-address.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { completed } from '../../../config/expansion/complete.ts'
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import { poolNameOf, withOwnPool, withoutTarget } from '../../../config/expansion/own-pools.ts'
 import { shapes } from '../../../config/expansion/shapes.ts'
@@ -156,11 +155,11 @@ export function* setMembers(draft: SiteDraft, shared: Pool, servers: readonly En
 }
 
 /** Whether a pool belongs to another site, or other hosts or connections without a host reach it. */
-export function isShared({ stored, document, hosts, entry }: SiteDraft, pool: Pool): boolean {
-  const origin = originOf(expansionOf(stored), pool)
+export function isShared({ expansion, document, hosts, entry }: SiteDraft, pool: Pool): boolean {
+  const origin = originOf(expansion, pool)
   if (origin !== undefined) return origin.site !== entry?.name
   const isOwn = (route: Route): boolean =>
-    listsOnly(route, hosts) || originOf(expansionOf(stored), route)?.site === (entry?.name ?? '')
+    listsOnly(route, hosts) || originOf(expansion, route)?.site === (entry?.name ?? '')
   return document.listeners.some(
     (listener) =>
       routesWithDefault(listener).some((route) => poolsOf(route).includes(pool.name) && !isOwn(route)) ||
@@ -202,7 +201,7 @@ export function* putPool(draft: SiteDraft, pool: Pool, field: string): Steps<str
   if (!isShared(draft, old)) {
     if (old.managedBy !== undefined)
       return out.refuse(field, siteMessages.poolManaged({ name: old.name, owner: old.managedBy }))
-    const origin = originOf(expansionOf(draft.stored), old)
+    const origin = originOf(draft.expansion, old)
     out.trace(
       origin === undefined ? `/pools/${draft.stored.pools.indexOf(old)}` : `/sites/${origin.index}${origin.field}`,
       field,

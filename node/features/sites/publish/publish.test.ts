@@ -1,6 +1,5 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { PublishBody } from '../api-schemas.ts'
@@ -9,6 +8,7 @@ import { serverText } from '../../../config/values/server-url.ts'
 import { readHosts, readServers } from '../edit/addresses.ts'
 import { Findings } from '../edit/findings.ts'
 import { publish } from './publish.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 const store = {
   certificates: [{ name: 'wild' }],
@@ -26,10 +26,10 @@ function valid(input: object): ConfigurationDocument {
 function run(before: object, change: Partial<PublishBody> = {}) {
   const certificate = 'acme' in change || 'tls' in change ? {} : { certificate: 'wild' }
   const body = { hosts: ['shop.example.test'], servers: ['192.0.2.21:8080'], ...certificate, ...change }
-  const { site, out } = atOnce(publish(valid(before), store, body))
+  const { site, out } = atOnce(publish(revisionOf(valid(before)), store, body))
   const problems = out.problems.map(({ field, messageCoded }) => `${field} ${messageCoded?.code}`)
   const stored = valid(site?.input ?? before)
-  return { stored, document: expandSites(stored), problems, warnings: out.warnings.map(({ code }) => code) }
+  return { stored, document: expandedOf(stored), problems, warnings: out.warnings.map(({ code }) => code) }
 }
 
 /** The order of the routes afterwards, with the new one as `new`; or the problems. */
@@ -54,7 +54,9 @@ test('a site is not published on a disabled listener', (t) => {
 test('a site is disabled with its HTTPS listener, but not with the one that only redirects', (t) => {
   const { document } = run({})
   const sites = document.listeners.flatMap((listener, at) =>
-    atOnce(sitesOf({ ...document, listeners: document.listeners.with(at, { ...listener, enabled: false }) })),
+    atOnce(
+      sitesOf(expandedOf({ ...document, listeners: document.listeners.with(at, { ...listener, enabled: false }) })),
+    ),
   )
   t.like(sites, [{ disabled: true }, { disabled: undefined }])
 })
@@ -70,7 +72,7 @@ test('a second site joins the listeners of the first', (t) => {
   t.deepEqual(document.listeners[0]!.tls!.certificates, ['wild'])
   t.like(document.pools[1]!.healthCheck, { type: 'http', host: 'shop.example.test' })
   t.deepEqual(
-    atOnce(sitesOf(document)).map(({ url }) => url),
+    atOnce(sitesOf(expandedOf(document))).map(({ url }) => url),
     ['https://blog.example.test/', 'https://shop.example.test/'],
   )
   t.is(run(document, { hosts: ['SHOP.example.test.'] }).problems[0], '/hosts site.isServed')
@@ -233,7 +235,7 @@ test('pasted hosts and servers are normalized', (t) => {
 
 test('every host gives valid names', (t) => {
   for (const host of ['[2001:db8::1]', '_a.test', `${'a'.repeat(55)}.${'b'.repeat(63)}.test`, 'bücher.test'])
-    t.is(atOnce(sitesOf(run({}, { hosts: [host], tls: false }).document)).length, 1, host)
+    t.is(atOnce(sitesOf(expandedOf(run({}, { hosts: [host], tls: false }).document))).length, 1, host)
 })
 
 test('a site gets a monitor on request, for its first host without a wildcard', (t) => {

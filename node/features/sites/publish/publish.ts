@@ -1,7 +1,6 @@
 /** Turns a request to publish a site into its entry. The caller validates and applies the document. */
 import { addressesOf } from '../../../config/values/listener-address.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
@@ -23,6 +22,7 @@ import { keepChallenges, withChosenCertificate, type CertificateStore } from '..
 import { Findings } from '../edit/findings.ts'
 import { withMonitor } from './monitor.ts'
 import { checkPlacement } from '../edit/placement.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 export interface Publication {
   readonly out: Findings
@@ -30,16 +30,12 @@ export interface Publication {
   readonly site?: Pick<SitePreview, 'host' | 'url' | 'listener'> & { readonly input: ConfigurationDocument }
 }
 
-export function* publish(
-  stored: ConfigurationDocument,
-  store: CertificateStore,
-  body: PublishBody,
-): Steps<Publication> {
+export function* publish(active: Revision, store: CertificateStore, body: PublishBody): Steps<Publication> {
   const { httpsPort = defaultPorts.https, httpPort = defaultPorts.http, healthPath, serverTls, bypass = [] } = body
   const isSecure = body.tls !== false
   const read = new Findings()
   const hosts = readHosts(body.hosts, isSecure ? httpsPort : httpPort, read)
-  const draft = new SiteDraft(stored, hosts[0] ?? '', store)
+  const draft = new SiteDraft(active, hosts[0] ?? '', store)
   const { out } = draft
   out.problems.push(...read.problems)
   checkChoices(body, out)
@@ -47,11 +43,11 @@ export function* publish(
   const place = placeOf(draft, body)
   const isHttps = servers[0]?.scheme === 'https'
   if (serverTls !== undefined && !isHttps) out.refuse('/serverTls', siteMessages.needsHttpsServers())
-  const { byHost, byName } = siteIndexOf(stored.sites)
+  const { byHost, byName } = siteIndexOf(active.stored.sites)
   const [policy, other] = new Set<SiteEntry>(hosts.flatMap((host) => byHost.get(host) ?? []))
   const taken =
     [draft.entry, draft.redirector, other, policy?.listeners && policy].find(Boolean) ??
-    (policy && expansionOf(stored).sites.get(policy.name)?.site.entry)
+    (policy && active.expansion.sites.get(policy.name)?.site.entry)
   if (taken !== undefined) out.refuse('/hosts', siteMessages.siteExists({ name: taken.name }))
   else
     for (const host of new Set(hosts).intersection(new Set(siteNames(draft.document))))
@@ -94,7 +90,7 @@ export function* publish(
   }
   for (const [field, inRequest] of Object.entries(fields)) out.trace(`/sites/${index}/${field}`, inRequest)
   out.trace(`/sites/${index}`, isSecure ? '/httpsPort' : '/httpPort')
-  const { problems, sites } = expansionOf(draft.stored)
+  const { problems, sites } = draft.expansion
   const { homes } = sites.get(name)!
   for (const { listener, httpsPort: target } of homes) {
     const known = before.listeners.find(
@@ -115,7 +111,7 @@ export function* publish(
   draft.edit(() => entry)
   keepChallenges(draft)
   const main = homes[0]!.listener as Listener & { readonly protocol: 'http' | 'https' }
-  const monitors = body.monitor && withMonitor(stored, body, hosts, main, out)
+  const monitors = body.monitor && withMonitor(active.stored, body, hosts, main, out)
   if (out.problems.length > 0) return { out }
   const input = { ...draft.stored, ...(monitors && { monitors }) } as ConfigurationDocument
   return { out, site: { input, host: hosts[0]!, url: urlOf(hosts[0]!, main), listener: main.name } }

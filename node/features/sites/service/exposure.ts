@@ -3,10 +3,10 @@ import { exposureMessages } from '../../../../messages/en/exposure.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { causesOf, describeWays } from '../../../changes/exposure/causes.ts'
 import { surveyOf, type Survey } from '../../../changes/exposure/findings.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { finding, type Finding } from '../../../observe/findings/finding.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { withListCopies } from '../../../state/list-copies.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 const maxListeners = 100
 /** They form one incident, so that they cannot crowd out faults. */
@@ -17,7 +17,7 @@ export class ExposureService implements Service {
   #latest: Survey | undefined
   #running: Promise<Survey> | undefined
   /** The document of the latest search, so that one that fails is not repeated every second. */
-  #attempted: ConfigurationDocument | undefined
+  #attempted: Revision | undefined
   #reported: { readonly inputs: readonly unknown[]; readonly findings: readonly Finding[] } | undefined
 
   constructor(context: ClusterServiceContext) {
@@ -26,19 +26,19 @@ export class ExposureService implements Service {
 
   everySecond(): void {
     const state = this.#context.cluster.state()
-    if (this.#running !== undefined || this.#attempted === withListCopies(state.document, state)) return
-    this.survey(state.document).catch((error: unknown) =>
+    if (this.#running !== undefined || this.#attempted === withListCopies(state.active, state)) return
+    this.survey(state.active).catch((error: unknown) =>
       this.#context.log('warn', `the search for ways around guards failed: ${String(error)}`),
     )
   }
 
-  async survey(stored: ConfigurationDocument): Promise<Survey> {
-    const document = withListCopies(stored, this.#context.cluster.state())
+  async survey(revision: Revision): Promise<Survey> {
+    const enforced = withListCopies(revision, this.#context.cluster.state())
     while (this.#running !== undefined) await this.#running.catch(() => undefined)
-    if (this.#latest?.document === document) return this.#latest
-    this.#attempted = document
+    if (this.#latest?.revision === enforced) return this.#latest
+    this.#attempted = enforced
     try {
-      return (this.#latest = await (this.#running = inSlices(surveyOf(document, this.#latest))))
+      return (this.#latest = await (this.#running = inSlices(surveyOf(enforced, this.#latest))))
     } finally {
       this.#running = undefined
     }

@@ -1,6 +1,6 @@
 /** Samples the traffic of sites, for this node's metrics and the cluster's history. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { byFigure, figures } from '../../../observe/traffic/route-totals.ts'
 import type { RouteTable } from '../../../traffic/proxy/route/table.ts'
@@ -52,7 +52,7 @@ export class SiteTrafficService implements Service {
     this.#hasNewDocument = true
   }
 
-  extendTable(_document: ConfigurationDocument, table: RouteTable): RouteTable {
+  extendTable(_document: EffectiveDocument, table: RouteTable): RouteTable {
     this.#listeners = table.listeners
     return table
   }

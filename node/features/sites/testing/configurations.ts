@@ -2,11 +2,11 @@
 import { atOnce } from '../../../base/slices/steps.ts'
 import { convert } from '../../../import/import.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { without } from '../../../config/values/fields.ts'
 import { valid } from './drafts.ts'
 import type { CertificateStore } from '../edit/certificate-choice.ts'
 import { publish } from '../publish/publish.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 export interface Setting {
   readonly httpPort: number
@@ -112,13 +112,13 @@ function published({ httpPort, httpsPort, store, newServer }: Setting): Configur
   return initialSites.reduce((document, hosts) => {
     const servers = [`127.0.0.1:${newServer()}`]
     const body = { hosts, servers, certificate: 'old', address: '127.0.0.1', httpPort, httpsPort }
-    return valid(atOnce(publish(document, store, body)).site!.input)
+    return valid(atOnce(publish(revisionOf(document), store, body)).site!.input)
   }, valid({}))
 }
 
 /** The listeners, routes and pools that 0.7.0 stored for them. */
 const publishedBefore = (setting: Setting): ConfigurationDocument =>
-  valid(without(expandSites(published(setting)), 'sites'))
+  valid(without(expandedOf(published(setting)), 'sites'))
 
 export const sources = [haproxy, nginx, publishedBefore, published, nginx, earlierNginx, haproxy, published]
 

@@ -1,7 +1,6 @@
 /** For tests: makes a change of a site as the API does, without a node. */
 import type { Message } from '../../../../messages/message.ts'
 import { atOnce, type Steps } from '../../../base/slices/steps.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { validateInput } from '../../../config/typed.ts'
 import type { RemovalQuery } from '../api-schemas.ts'
@@ -11,6 +10,7 @@ import type { History, Origin } from '../edit/origin.ts'
 import { removeSite } from '../edit/removal.ts'
 import { resultsOf } from '../edit/results.ts'
 import type { CertificateStore } from '../edit/certificate-choice.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 export type Change = (draft: SiteDraft) => Steps<unknown> | void
 
@@ -34,14 +34,14 @@ export function outcomeOf(
   store: CertificateStore,
   change: Change,
 ): Outcome {
-  const draft = SiteDraft.of(before, host, store)!
+  const draft = SiteDraft.of(revisionOf(before), host, store)!
   const { out } = draft
   const steps = change(draft)
   if (steps !== undefined) atOnce(steps)
   atOnce(followMounts(draft))
-  const read = out.problems.length === 0 ? validateInput(draft.stored, { known: before }) : undefined
+  const read = out.problems.length === 0 ? validateInput(draft.stored, { known: revisionOf(before) }) : undefined
   if (read?.ok === false) out.problems.push(...read.problems.map((one) => out.inRequest(one)))
-  const results = read?.ok ? atOnce(resultsOf(draft, expandSites(read.document))) : []
+  const results = read?.ok ? atOnce(resultsOf(draft, revisionOf(read.document))) : []
   if (read?.ok && out.problems.length === 0) return { draft, document: read.document, results }
   const cause = out.problems.map(({ message }) => message).join(' ')
   throw new Error(out.problems.map(({ field, messageCoded }) => `${field} ${messageCoded?.code}`).join(), { cause })
@@ -55,6 +55,7 @@ export const removal =
 /** @param documents the revisions from 1 on */
 export const historyOf = (documents: readonly ConfigurationDocument[]): History => ({
   revision: documents.length,
+  active: revisionOf(documents.at(-1)!),
   *documentSteps(revision) {
     yield
     return documents[revision - 1]

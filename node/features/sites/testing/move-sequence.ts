@@ -5,7 +5,6 @@
 import { atOnce } from '../../../base/slices/steps.ts'
 import { followRenames, noNames, type PersistenceNames } from '../../../config/change/persistence-names.ts'
 import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { poolNameOf, type ServerOwner } from '../../../config/expansion/own-pools.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { withExpandedEdits } from '../../../config/expansion/write-back.ts'
@@ -18,6 +17,7 @@ import { SiteDraft } from '../edit/draft.ts'
 import { editSite } from '../edit/edit.ts'
 import { previousOf } from '../edit/previous.ts'
 import { type Browser, visit } from './visits.ts'
+import { effectiveOf, expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 interface Setting {
   readonly proxy: TestProxy
@@ -140,10 +140,10 @@ export class MoveSequence {
 
   /** Follows renames, as a node does. It reports no health, so new members serve before their first check. */
   async #apply(document: ConfigurationDocument): Promise<void> {
-    const expanded = expandSites(document)
-    this.#names = followRenames(expandSites(this.#documents.at(-1) ?? document), expanded, this.#names)
+    const expanded = expandedOf(document)
+    this.#names = followRenames(expandedOf(this.#documents.at(-1) ?? document), expanded, this.#names)
     this.#documents.push(document)
-    await this.#setting.proxy.proxy.apply(++revision, expanded, this.#names)
+    await this.#setting.proxy.proxy.apply(++revision, effectiveOf(document), this.#names)
   }
 
   /** @returns whether the change was applied */
@@ -212,7 +212,7 @@ export class MoveSequence {
   #goBack(site: Site, former: readonly number[]): Promise<unknown> {
     const documents = this.#documents
     const history = historyOf(documents)
-    const pool = atOnce(previousOf(history, SiteDraft.of(this.#document, site.host, store)!))?.pool
+    const pool = atOnce(previousOf(history, SiteDraft.of(revisionOf(this.#document), site.host, store)!))?.pool
     if (pool === undefined) return this.#moveToServers(site, former)
     return this.#edit(site, { pool }, { stable: former, draining: [], former: site.service.stable })
   }
@@ -227,7 +227,7 @@ export class MoveSequence {
   #continueCanary(site: Site): Promise<unknown> {
     const { canary = [], ...without } = site.service
     const percent = this.#setting.pick([0, 5, 50, 99.9, 100, 100])
-    const { entry } = SiteDraft.of(this.#document, site.host, store)!
+    const { entry } = SiteDraft.of(revisionOf(this.#document), site.host, store)!
     // Only a list of servers can drain beside its successor.
     const drains = entry?.servers !== undefined && entry.canary?.servers !== undefined
     const draining = drains ? [...without.draining, ...without.stable] : []
@@ -239,7 +239,7 @@ export class MoveSequence {
   /** Renames one of the site's pools, its members, or both, as in a file. */
   #rename(site: Site): Promise<unknown> {
     const { pick } = this.#setting
-    const { route } = SiteDraft.of(this.#document, site.host, store)!.main!
+    const { route } = SiteDraft.of(revisionOf(this.#document), site.host, store)!.main!
     const old = route.pool ?? pick(route.pools!).pool
     const suffix = this.#documents.length
     const [name, renamesMembers] = pick<[string, boolean]>([
@@ -247,12 +247,15 @@ export class MoveSequence {
       [`renamed-${suffix}`, true],
       [old, true],
     ])
-    const expanded = expandSites(this.#document)
+    const expanded = expandedOf(this.#document)
     const withMembers = (pool: Pool): Pool =>
       pool.name === old && renamesMembers
         ? { ...pool, members: pool.members.map((member, at) => ({ ...member, name: `m${suffix}-${at}` })) }
         : pool
-    const edited = withExpandedEdits(this.#document, { ...expanded, pools: expanded.pools.map(withMembers) })
+    const edited = withExpandedEdits(revisionOf(this.#document).expansion, {
+      ...expanded,
+      pools: expanded.pools.map(withMembers),
+    })
     if (!edited.ok) throw new Error(JSON.stringify(edited.problems))
     const { pools, sites } = edited.document
     const renamedIn = <Owner extends ServerOwner>(entry: SiteEntry, owner: Owner): Owner =>
@@ -306,7 +309,7 @@ export class MoveSequence {
   }
 
   #drains(port: number): boolean {
-    return expandSites(this.#document).pools.some(({ members }) =>
+    return expandedOf(this.#document).pools.some(({ members }) =>
       members.some((one) => one.port === port && one.state === 'drain'),
     )
   }

@@ -1,7 +1,7 @@
 /** Tells the workers which source addresses this node has, and reports pools that have none. */
 import { textOf, type Message } from '../../../../messages/message.ts'
 import type { VipStatus } from '../../../../vip/kernel/types.ts'
-import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Pool } from '../../../config/schema/document.ts'
 import type { Page, Sample } from '../../../observe/metrics/metrics.ts'
 import { isHostAddress } from '../../../traffic/proxy/pool/host-addresses.ts'
 import { isHandedOver, SourceState, type SourceAddress } from '../../../traffic/proxy/route/source-plan.ts'
@@ -21,7 +21,7 @@ export class SnatService implements Service {
   readonly #plans = new WeakMap<PoolPlan, PoolPlan>()
   #vips: ReadonlySet<string> = new Set()
   /** Set while a pool has source addresses. */
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #withoutFallback: readonly string[] | undefined
   #statuses: readonly VipStatus[] = []
   /** The VIPs that are about to be handed over, and until when. */
@@ -33,7 +33,7 @@ export class SnatService implements Service {
     this.#context = context
   }
 
-  #readDocument({ pools, vips }: ConfigurationDocument): void {
+  #readDocument({ pools, vips }: EffectiveDocument): void {
     const before = this.#addresses
     this.#addresses = new Map()
     this.#pools = new Map()
@@ -50,7 +50,7 @@ export class SnatService implements Service {
     this.everySecond()
   }
 
-  extendTable(document: ConfigurationDocument, table: RouteTable): RouteTable {
+  extendTable(document: EffectiveDocument, table: RouteTable): RouteTable {
     this.#readDocument(document)
     this.#document = this.#pools.size === 0 ? undefined : document
     this.#withoutFallback = undefined

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { parseHostPort } from '../../../../consensus/transport/address.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { AlarmView } from '../../../operations/alarms/schemas.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { isSameData } from '../../../observe/rows/diff.ts'
 import type { ClusterOverview } from '../../../observe/schemas.ts'
@@ -37,7 +37,7 @@ export class SnmpService implements Service {
     this.#context = context
   }
 
-  configure({ snmp }: ConfigurationDocument): void {
+  configure({ snmp }: EffectiveDocument): void {
     // New receivers get the alarms that are already active.
     if (!isSameData(snmp?.receivers, this.#settings?.receivers)) this.#notifier = undefined
     if (!isSameData(snmp, this.#settings)) this.#settings = snmp

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Message } from '../../../../messages/message.ts'
 import { checkAccess } from '../../../base/disk/disk.ts'
 import { readKernelFile } from '../../../base/disk/kernel-files.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { staticFilesMessages } from '../messages/en.ts'
 import { staticUses } from '../values.ts'
 
@@ -57,7 +57,7 @@ async function problemOf(directory: string, index: readonly string[]): Promise<M
 }
 
 /** One operation is pending at a time, so a stalled file system blocks one pool thread. */
-export async function unreadableFolders(document: ConfigurationDocument): Promise<UnreadableFolder[]> {
+export async function unreadableFolders(document: EffectiveDocument): Promise<UnreadableFolder[]> {
   const found: UnreadableFolder[] = []
   for (const [directory, uses] of Map.groupBy(staticUses(document), ({ settings }) => settings.directory)) {
     if (directory === undefined || found.length >= maxReported) continue

@@ -2,17 +2,17 @@
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import type { Hazard } from '../../../changes/review/model/hazard.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { pathOfStep, stepsOf } from '../filter/steps.ts'
 import { staticFilesMessages } from '../messages/en.ts'
 import { staticUses, type StaticSettings } from '../values.ts'
 import { readArchive } from './archive.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 const maxPages = 20
 
 /** One hazard for each missing file, with the first route that needs it. */
 export async function lostHomePages(
-  document: ConfigurationDocument,
+  { expanded: document }: Revision,
   name: string,
   before: Buffer,
   after: Buffer,

@@ -1,7 +1,7 @@
 /** Keeps the archives that routes name in shared memory, once per node, and reports counters and unreadable folders. */
 import { coded } from '../../../../messages/message.ts'
 import type { NodeReport } from '../../../observe/report.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
@@ -26,7 +26,7 @@ export class StaticService implements Service {
   /** Archives are unpacked one at a time. */
   #queue = Promise.resolve()
   /** Undefined while no route serves a directory. */
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #secondsToCheck = 0
   #isChecking = false
   /** The directories that failed the last check. */
@@ -40,7 +40,7 @@ export class StaticService implements Service {
     this.#files.onChange(() => this.#update())
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const uses = staticUses(document)
     this.#names = new Set(uses.flatMap(({ settings }) => settings.archive ?? []))
     if (uses.length > 0 && this.#counters === undefined) {

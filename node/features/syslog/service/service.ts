@@ -1,6 +1,6 @@
 /** Applies `syslog`, and reports the collectors' state to the API, the metrics and the alarms. */
 import { coded, messageAt } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { ContactRecords } from '../../../observe/dependencies/contact-records.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
@@ -35,7 +35,7 @@ export class SyslogService implements Service {
     context.peers.listen('syslog-status', () => this.#statuses())
   }
 
-  configure({ syslog }: ConfigurationDocument): void {
+  configure({ syslog }: EffectiveDocument): void {
     this.#collectors = syslog?.collectors.map(withDefaults) ?? []
     this.#update()
     for (const line of this.#early ?? []) this.#supervisor.addSystemLine(line)

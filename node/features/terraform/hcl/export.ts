@@ -9,7 +9,8 @@ import { isFields, type Fields } from '../../../config/values/fields.ts'
 import { attributesOf, minimalOf, providerSource, resourceKinds, valueOf, type ResourceKind } from '../mapping.ts'
 import { block, Expression, quote, uniqueIdentifiers, type HclObject, type HclValue } from './syntax.ts'
 import { declaredDocument } from '../../../config/operational/states.ts'
-import { expandSites, expansionOf, type Expansion } from '../../../config/expansion/expand.ts'
+import { type Expansion } from '../../../config/expansion/expand.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 /** The attributes of an imported `haechi_certificate`. */
 export type CertificateAttributes = HclObject & { readonly name: string }
@@ -51,10 +52,11 @@ provider "haechi" {}
 export function toHcl(stored: ConfigurationDocument, store: readonly CertificateAttributes[]): string {
   const document = withoutManaged(declaredDocument(stored))
   const sections = withoutDefaults(document)
-  const issued = new Set(issuedKeyPairsOf(expandSites(document)).map(({ text }) => text))
+  const { expansion } = new Revision(document)
+  const issued = new Set(issuedKeyPairsOf(expansion.document).map(({ text }) => text))
   const certificates = store.filter(({ name }) => !issued.has(name))
 
-  const writer = new ResourceWriter(document)
+  const writer = new ResourceWriter(expansion)
   writer.declare(certificateType, certificates)
   for (const kind of kinds) writer.declare(kind.type, objectsOf(sections, kind))
   const resources = [
@@ -97,8 +99,8 @@ class ResourceWriter {
   readonly #poolMaps: ReadonlySet<string | undefined>
   readonly #expansion: Expansion
 
-  constructor(document: ConfigurationDocument) {
-    this.#expansion = expansionOf(document)
+  constructor(expansion: Expansion) {
+    this.#expansion = expansion
     const { listeners } = this.#expansion.document
     this.#poolMaps = new Set(listeners.flatMap(({ routes }) => routes.map(({ poolMap }) => poolMap)))
   }

@@ -1,7 +1,7 @@
 /** The collector that traces are exported to. */
 import { useTranslation } from 'react-i18next'
 import { Stack, Text } from '@mantine/core'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ConfigurationDocument, ExpandedDocument } from '../../../api/contract/types.ts'
 import { useCertificates } from '../../../../webui/src/api/queries.ts'
 import { FieldGrid } from '../../../../webui/src/display/Panel.tsx'
 import { EditingFor, useEditing } from '../../../../webui/src/draft/document.tsx'
@@ -20,7 +20,7 @@ const limits = [
   ['maxClientTracesPerSecond', 100],
 ] as const
 
-export function TraceExport({ document }: { readonly document: ConfigurationDocument }) {
+export function TraceExport({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('tracing')
   return (
     <FoldingPanel
@@ -37,7 +37,7 @@ export function TraceExport({ document }: { readonly document: ConfigurationDocu
   )
 }
 
-function Settings({ document: { tracing, listeners } }: { readonly document: ConfigurationDocument }) {
+function Settings({ document: { tracing, listeners } }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('tracing')
   const { edit } = useEditing()
   const stored = useCertificates().data ?? []

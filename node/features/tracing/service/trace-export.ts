@@ -1,7 +1,7 @@
 /** Starts, configures and stops the thread that exports spans. Without `tracing` there is no thread or queue. */
 import { Thread } from '../../../base/threads/thread.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Contact, Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { Tracing } from '../schema.ts'
@@ -45,7 +45,7 @@ export class TraceExport implements Service {
   }
 
   /** @returns the table, in which the listeners with `trace` record spans */
-  extendTable({ tracing }: ConfigurationDocument, table: RouteTable): RouteTable {
+  extendTable({ tracing }: EffectiveDocument, table: RouteTable): RouteTable {
     if (tracing === undefined) {
       void this.stop()
       return table

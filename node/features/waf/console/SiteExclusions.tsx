@@ -6,8 +6,8 @@ import { isOn } from '../../../../webui/src/draft/model/filters.ts'
 import { appliesAt } from '../../../../webui/src/draft/model/metadata.ts'
 import type { FilterOwner } from '../../../../webui/src/features/feature.ts'
 import { Rows } from '../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
-import { expansionOf } from '../../../config/expansion/expand.ts'
 import type { Listener, Route } from '../../../api/contract/types.ts'
+import { revisionOf } from '../../../../webui/src/draft/model/revisions.ts'
 
 export function SiteExclusions({ owner, pointer, onChange }: FilterOwner) {
   const { t } = useTranslation('waf')
@@ -20,7 +20,7 @@ export function SiteExclusions({ owner, pointer, onChange }: FilterOwner) {
   const isUseful = (): boolean => {
     if (section === 'sites') {
       const homes =
-        part === undefined && expansionOf(stored!).sites.get(stored!.sites?.[Number(index)]?.name ?? '')?.homes
+        part === undefined && revisionOf(stored!).expansion.sites.get(stored!.sites?.[Number(index)]?.name ?? '')?.homes
       return owner.waf === undefined && (homes || []).some(({ listener }) => isOn(listener.waf))
     }
     // A route with its own settings has a list there.

@@ -1,5 +1,5 @@
 /** Decides whether a site's page offers the WAF review. */
-import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
+import type { ExpandedDocument, Listener } from '../../../api/contract/types.ts'
 import { inherit } from '../../../config/inheritance/inherit.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 
@@ -10,7 +10,7 @@ function modeOf(...levels: object[]): string | undefined {
 }
 
 /** Whether a WAF detects for some requests to `host`, and no site's WAF blocks them. */
-export function isDetecting({ listeners, sites = [] }: ConfigurationDocument, host: string): boolean {
+export function isDetecting({ listeners, sites = [] }: ExpandedDocument, host: string): boolean {
   const matches = ({ hosts }: { readonly hosts: readonly string[] }): boolean =>
     hosts.some((one) => routeHostCovers(one.toLowerCase(), host))
   const policies = sites.filter(matches)
@@ -28,7 +28,7 @@ export function isDetecting({ listeners, sites = [] }: ConfigurationDocument, ho
 }
 
 /** Whether a site or a route that lists `host` has a WAF that blocks. */
-export function isBlocking(document: ConfigurationDocument, host: string): boolean {
+export function isBlocking(document: ExpandedDocument, host: string): boolean {
   const { listeners, sites = [] } = document
   const lists = ({ hosts }: { readonly hosts: readonly string[] }): boolean =>
     hosts.some((one) => one.toLowerCase() === host)

@@ -1,6 +1,6 @@
 /** Finds the site under review: the routes that its requests take, and the WAF that each has for them. */
 import { coded, type Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument, Listener, Problem, Route } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Problem, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { layersOf } from '../../../config/sites/policy.ts'
@@ -15,7 +15,6 @@ import {
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { SiteMatcher } from '../../../traffic/proxy/route/site-matcher.ts'
 import { wafMessages } from '../messages/en.ts'
@@ -68,15 +67,14 @@ export function hostsByRoute(listeners: Iterable<Listener>): Map<string, readonl
 
 /** The routes that serve `host`; or the default pool of `listener`, with its routes that list no host. */
 export function findSite(
-  stored: ConfigurationDocument,
+  document: ExpandedDocument,
   { host, listener }: { readonly host?: string; readonly listener?: string },
 ): Site | Problem {
-  const document = expandSites(stored)
   if ((host === undefined) === (listener === undefined)) return problemAt('/host', wafMessages.hostOrListener())
   return host === undefined ? siteOfListener(document, listener!) : siteOfHost(document, host.toLowerCase())
 }
 
-function siteOfListener({ listeners }: ConfigurationDocument, name: string): Site | Problem {
+function siteOfListener({ listeners }: ExpandedDocument, name: string): Site | Problem {
   const listener = listeners.find((one) => one.name === name)
   if (listener === undefined) return problemAt('/listener', wafMessages.noListener({ name }))
   const parts = [...listener.routes, undefined].flatMap((route): Part[] => {
@@ -88,7 +86,7 @@ function siteOfListener({ listeners }: ConfigurationDocument, name: string): Sit
   return { host: undefined, hosts: [], policy: undefined, parts, waf: parts.at(-1)!.waf, hasOptOut: false }
 }
 
-function siteOfHost(document: ConfigurationDocument, host: string): Site | Problem {
+function siteOfHost(document: ExpandedDocument, host: string): Site | Problem {
   const index = siteIndexOf(document.sites)
   if (listenersOf(document, host).length === 0) return problemAt('/host', wafMessages.noSite({ host }))
   const hosts = [...new Set([...aliasesOf(document, host), host])]
@@ -106,14 +104,14 @@ function siteOfHost(document: ConfigurationDocument, host: string): Site | Probl
 }
 
 /** Whether another site lies below a wildcard of `hosts`, and so would get their policy. */
-export function coversOtherSites(document: ConfigurationDocument, hosts: readonly string[]): boolean {
+export function coversOtherSites(document: ExpandedDocument, hosts: readonly string[]): boolean {
   if (!hosts.some((host) => host.startsWith('*'))) return false
   return [...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()].some(
     (name) => !hosts.includes(name) && routeHostsCovering(name).some((one) => hosts.includes(one)),
   )
 }
 
-function partsOn({ sites }: ConfigurationDocument, listener: Listener, host: string): Part[] {
+function partsOn({ sites }: ExpandedDocument, listener: Listener, host: string): Part[] {
   const { name, normalizePath = 'match' } = listener
   const policies = siteIndexOf(sites).covering(host, name)
   const matcher = new SiteMatcher({ name, routes: [], normalizePath }, siteIndexOf(sites))

@@ -5,6 +5,7 @@ import { explainRequest } from '../../../traffic/proxy/control/explain-filters.t
 import { withSite } from '../event-site.ts'
 import { findSite } from './site.ts'
 import { tuned } from './tuning.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 const waf = { mode: 'detect' }
 const route = (name: string, more = {}) => ({ name, hosts: [`${name}.test`], pool: 'web', ...more })
@@ -19,7 +20,10 @@ function valid(input: object) {
 function blocked(listener: object, { sites, host = 'shop.test' } = {}) {
   const listeners = [{ name: 'front', address: '127.0.0.1', port: 80, pool: 'web', ...listener }]
   const document = valid({ pools: [{ name: 'web' }], listeners, sites })
-  return tuned(document, findSite(document, { host }), { exclusions: [{ rule: 1 }], block: true })
+  return tuned(revisionOf(document), findSite(expandedOf(document), { host }), {
+    exclusions: [{ rule: 1 }],
+    block: true,
+  })
 }
 
 /** The mode and the excluded rules at each URL. */
@@ -29,7 +33,7 @@ function modes(input: object, ...urls: string[]): Promise<string[]> {
   return Promise.all(
     urls.map(async (url) => {
       const { host, pathname: target } = new URL(`http://${url}`)
-      const { filters } = await explainRequest(document, listener, {
+      const { filters } = await explainRequest(revisionOf(document), listener, {
         method: 'GET',
         target,
         host,
@@ -62,7 +66,10 @@ test('a listener that names the site without a WAF is covered', async (t) => {
   const document = valid({ pools: [{ name: 'web' }], listeners })
   t.deepEqual(
     await modes(
-      tuned(document, findSite(document, { host: 'shop.test' }), { exclusions: [], block: true }),
+      tuned(revisionOf(document), findSite(expandedOf(document), { host: 'shop.test' }), {
+        exclusions: [],
+        block: true,
+      }),
       'shop.test/',
     ),
     ['block'],

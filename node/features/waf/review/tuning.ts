@@ -1,5 +1,11 @@
 /** Applies the result of a review to its site, and to no other. */
-import type { ConfigurationDocument, Listener, Problem, Route } from '../../../config/schema/document.ts'
+import type {
+  ConfigurationDocument,
+  ExpandedDocument,
+  Listener,
+  Problem,
+  Route,
+} from '../../../config/schema/document.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { nameLike } from '../../../config/sites/route-hosts.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
@@ -9,7 +15,6 @@ import { inherit } from '../../../config/inheritance/inherit.ts'
 import { withoutDefaults, withSetting } from '../../../config/inheritance/write.ts'
 import { sameValue } from '../../../config/values/compare.ts'
 import { without } from '../../../config/values/fields.ts'
-import { expandSites, expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
@@ -29,6 +34,7 @@ import {
   type Part,
   type Site,
 } from './site.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 export interface Tuning {
   readonly exclusions: readonly WafExclusion[]
@@ -39,24 +45,22 @@ const missingFrom = (stored: readonly WafExclusion[], wanted: readonly WafExclus
   wanted.filter((one) => !stored.some((other) => covers(other, one)))
 
 /** The site's entry in `sites` takes what it can, and its routes the rest. */
-export function tuned(stored: ConfigurationDocument, site: Site, tuning: Tuning): ConfigurationDocument | Problem {
+export function tuned(revision: Revision, site: Site, tuning: Tuning): ConfigurationDocument | Problem {
   const { host } = site
-  const document = expandSites(stored)
+  const document = revision.expanded
   const policy = host === undefined ? undefined : tunedPolicy(document, site, tuning)
-  if (policy === undefined) return tunedRoutes(stored, site, tuning)
+  if (policy === undefined) return tunedRoutes(revision, site, tuning)
   const { sites = [] } = document
-  const next = storedEdit(stored, {
+  const next = storedEdit(revision.expansion, {
     ...document,
     sites: site.policy ? sites.with(sites.indexOf(site.policy), policy) : [...sites, policy],
   })
-  return 'field' in next ? next : tunedRoutes(next, findSite(next, { host: host! }) as Site, tuning)
+  if ('field' in next) return next
+  const withPolicy = revision.next(next)
+  return tunedRoutes(withPolicy, findSite(withPolicy.expanded, { host: host! }) as Site, tuning)
 }
 
-function tunedPolicy(
-  document: ConfigurationDocument,
-  site: Site,
-  { exclusions, block }: Tuning,
-): SitePolicy | undefined {
+function tunedPolicy(document: ExpandedDocument, site: Site, { exclusions, block }: Tuning): SitePolicy | undefined {
   const switches = block && !isBlocking(site)
   const waf = switches && !isEnabled(site.policy?.waf) ? commonSettings(document, site) : undefined
   const policy = waf === undefined ? site.policy : { ...(site.policy ?? newPolicy(document, site)), waf }
@@ -73,7 +77,7 @@ function tunedPolicy(
   })
 }
 
-function newPolicy({ sites }: ConfigurationDocument, { hosts }: Site): SitePolicy {
+function newPolicy({ sites }: ExpandedDocument, { hosts }: Site): SitePolicy {
   const wanted = nameLike(hosts[0]!)
   let name = wanted
   for (let number = 2; siteIndexOf(sites).byName.has(name); number++) name = `${wanted}-${number}`
@@ -81,7 +85,7 @@ function newPolicy({ sites }: ConfigurationDocument, { hosts }: Site): SitePolic
 }
 
 /** Settings for the whole site that change only its mode. Undefined: there are none, or other sites would get them. */
-function commonSettings(document: ConfigurationDocument, site: Site): OwnWaf | undefined {
+function commonSettings(document: ExpandedDocument, site: Site): OwnWaf | undefined {
   if (site.hasOptOut || site.waf === undefined || coversOtherSites(document, site.hosts)) return undefined
   if (uninspectedParts(site).length === 0) return { mode: 'block' }
   // The requests that have no WAF so far get the settings of the site's main route.
@@ -97,9 +101,8 @@ interface RouteChange {
   readonly added: readonly WafExclusion[]
 }
 
-function tunedRoutes(stored: ConfigurationDocument, site: Site, tuning: Tuning): ConfigurationDocument | Problem {
-  const expansion = expansionOf(stored)
-  const { document } = expansion
+function tunedRoutes(revision: Revision, site: Site, tuning: Tuning): ConfigurationDocument | Problem {
+  const { stored, expanded: document, expansion } = revision
   const changes = new Map<Listener, Map<Route | undefined, RouteChange>>()
   const ofEntries = new Map<string, WafExclusion[]>()
   for (const part of site.parts) {
@@ -117,7 +120,7 @@ function tunedRoutes(stored: ConfigurationDocument, site: Site, tuning: Tuning):
   const listeners = document.listeners.map((one) =>
     changes.has(one) ? tunedListener(document, one, changes.get(one)!) : one,
   )
-  const next = storedEdit(stored, { ...document, listeners })
+  const next = storedEdit(expansion, { ...document, listeners })
   // A site can block while its listener only detects, but not the reverse.
   if ('field' in next && site.host === undefined) {
     const { name } = stored.sites![Number(next.field.split('/')[2])]!
@@ -128,7 +131,7 @@ function tunedRoutes(stored: ConfigurationDocument, site: Site, tuning: Tuning):
 }
 
 /** A site whose WAF, or that of one of its paths, inherits its mode from the listener. */
-function siteWithListenersMode(document: ConfigurationDocument, listener: Listener): SitePolicy | undefined {
+function siteWithListenersMode(document: ExpandedDocument, listener: Listener): SitePolicy | undefined {
   const inspected = new Set(wafPartsAt(document, listener))
   return document.sites?.find(
     (site) =>
@@ -158,7 +161,7 @@ function changeOf(part: Part, site: Site, { exclusions, block }: Tuning): RouteC
 }
 
 function tunedListener(
-  { sites }: ConfigurationDocument,
+  { sites }: ExpandedDocument,
   listener: Listener,
   changes: ReadonlyMap<Route | undefined, RouteChange>,
 ): Listener {

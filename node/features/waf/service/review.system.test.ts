@@ -12,6 +12,7 @@ import { findSite } from '../review/site.ts'
 import { tuned } from '../review/tuning.ts'
 import { WafService } from './service.ts'
 import { wafTest } from './testing.ts'
+import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
 const formType = 'application/x-www-form-urlencoded'
 const script = '<script>alert(1)</script>'
@@ -124,11 +125,13 @@ wafTest('bug: a review of an imported site blocks attacks on all its paths, and 
         return Number((await proxy.test.once(`${line}\r\nHost: ${host}\r\nConnection: close\r\n\r\n`)).slice(9, 12))
       }),
     )
-  const site = findSite(document, { host: 'shop.test' })
+  const site = findSite(expandedOf(document), { host: 'shop.test' })
   const route = routes.find(({ paths }) => paths?.[0]?.startsWith('/api')).name
-  const blocking = tuned(document, site, { exclusions: [{ freeText: 'arg:text' }], block: true })
+  const blocking = tuned(revisionOf(document), site, { exclusions: [{ freeText: 'arg:text' }], block: true })
   t.is(blocking.sites?.length, 1)
-  await proxy.test.apply(withExclusion(blocking, { listener: name, route, exclusion: { freeText: 'arg:code' } }))
+  await proxy.test.apply(
+    withExclusion(revisionOf(blocking), { listener: name, route, exclusion: { freeText: 'arg:code' } }),
+  )
   await until(
     'the engine is ready',
     async () => (await proxy.services.get(WafService).status()).items[0]?.state === 'ready',

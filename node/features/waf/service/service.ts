@@ -6,7 +6,7 @@ import { wafMessages } from '../messages/en.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import { exclusionLists } from '../exclusion-lists.ts'
 import { wildcardExclusions } from '../rules.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../../../config/schema/document.ts'
 import { listenersUsing, usesOf } from '../../../config/schema/filter-settings.ts'
 import { wafEngineDefaults } from '../values.ts'
 import type { Finding } from '../../../observe/findings/finding.ts'
@@ -96,7 +96,7 @@ export class WafService implements Service {
     context.peers.listen('waf-preload', (_from, preload) => this.#startPreload(preload as Preload))
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     const uses = usesOf(document, 'waf')
     this.#engine = document.wafEngine ?? wafEngineDefaults
     this.#used = new Map()
@@ -121,7 +121,7 @@ export class WafService implements Service {
   }
 
   /** A new exclusion with `*` is refused, but a stored revision may have one. */
-  #warnOfWildcards(document: ConfigurationDocument): void {
+  #warnOfWildcards(document: EffectiveDocument): void {
     const found = wildcardExclusions(document)
     for (const { key, field, path } of found)
       if (!this.#warned.has(key)) this.#context.log('warn', about(field, wafMessages.pathWildcard()).text, { path })

@@ -1,7 +1,7 @@
 /** Runs the pools with `balance: single-active`: renews this node's lease, and drives its gates and the switches. */
 import { coded, type Message } from '../../../../messages/message.ts'
 import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Member, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Member, Pool } from '../../../config/schema/document.ts'
 import type { Page, Sample } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { AppliedPools, Service, ServiceContext } from '../../../services/context.ts'
@@ -55,7 +55,7 @@ export class SingleActiveService implements Service {
     this.#lease = new Lease(context, this.#store, (pool, server) => this.#primaries.writesToName(pool, server))
   }
 
-  extendTable(_document: ConfigurationDocument, table: RouteTable): RouteTable {
+  extendTable(_document: EffectiveDocument, table: RouteTable): RouteTable {
     return this.#gates.extendTable(table)
   }
 

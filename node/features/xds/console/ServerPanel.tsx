@@ -10,7 +10,7 @@ import { SchemaField } from '../../../../webui/src/draft/SchemaField.tsx'
 import { bindEdited, listAt } from '../../../../webui/src/draft/bind.ts'
 import { EntryList } from '../../../../webui/src/draft/EntryList.tsx'
 import type { Edited } from '../../../../webui/src/features/feature.ts'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ExpandedDocument } from '../../../api/contract/types.ts'
 import { Clients } from './Clients.tsx'
 
 const general = ['port', 'certificate', 'plaintextPort', 'maxClients'] as const
@@ -20,7 +20,7 @@ const newCredential = (name = '') => ({
   secret: btoa(String.fromCodePoint(...crypto.getRandomValues(new Uint8Array(24)))),
 })
 
-export function ServerPanel({ document: { xds } }: { readonly document: ConfigurationDocument }) {
+export function ServerPanel({ document: { xds } }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('xds')
   return (
     <FoldingPanel
@@ -37,7 +37,7 @@ export function ServerPanel({ document: { xds } }: { readonly document: Configur
   )
 }
 
-function Settings({ xds }: { readonly xds: ConfigurationDocument['xds'] }) {
+function Settings({ xds }: { readonly xds: ExpandedDocument['xds'] }) {
   const { edit } = useEditing()
   const put = (pointer: string, next: typeof xds) => edit(pointer, (old) => withOptional(old, 'xds', next))
   const edited: Edited<NonNullable<typeof xds>> | undefined = xds && { pointer: '/xds', value: xds, onChange: put }

@@ -43,7 +43,7 @@ export function addressesOf(
 
 export function bootstrapOf(context: ClusterServiceContext, request: BootstrapRequest): BootstrapResult {
   const { pool, server, caFile } = request
-  const { xds, pools } = context.cluster.state().document
+  const { xds, pools } = context.cluster.state().active.expanded
   if (xds === undefined) return { field: 'pool', error: xdsMessages.off() }
   if (!pools.some((one) => one.name === pool && isMarked(one)))
     return { field: 'pool', error: xdsMessages.notServed({ pool }) }

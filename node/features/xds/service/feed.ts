@@ -1,6 +1,6 @@
 /** Turns the applied pools and their health into messages for the xDS thread. Only changed pools are sent. */
 import { isIP } from 'node:net'
-import type { ConfigurationDocument, ExpandedMember, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedMember, Pool } from '../../../config/schema/document.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { same } from '../../../config/values/same.ts'
 import { selectMembers } from '../../../traffic/forward/shared/listeners.ts'
@@ -22,7 +22,7 @@ export class Feed {
   readonly #sent = new Map<string, { readonly pool: Pool; readonly routes: readonly TargetRoute[] }>()
   /** The pools at the start, for which clients may have better endpoints from another node. */
   #initial: ReadonlySet<string> | undefined
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #routes: ReadonlyMap<string, readonly TargetRoute[]> = new Map()
 
   constructor(post: (message: ToThread) => void) {

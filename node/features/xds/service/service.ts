@@ -1,6 +1,6 @@
 /** Loads and runs the xDS server while the configuration has `xds`, and reports on it. */
 import { coded, type Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { TlsMaterial } from '../../../traffic/proxy/tls/material.ts'
 import type { AppliedPools, ClusterServiceContext, Service } from '../../../services/context.ts'
@@ -28,7 +28,7 @@ export class XdsService implements Service {
     context.peers.listen(statusTopic, () => this.#ownView())
   }
 
-  configure({ xds }: ConfigurationDocument): void {
+  configure({ xds }: EffectiveDocument): void {
     this.#inputs.settings = xds
     if (xds !== undefined) return this.#supervisor?.sendSettings()
     this.#failure = ''

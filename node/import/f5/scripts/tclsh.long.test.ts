@@ -8,6 +8,7 @@ import type { ScriptTestView } from '../../../features/scripts/api-schemas.ts'
 import { compileAccepted } from '../../../features/scripts/engine/compile.ts'
 import { Trial } from '../../../features/scripts/trial/trial.ts'
 import { maps, poolNames, translate } from './testing/site.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const test = spawnSync('tclsh', { input: '' }).error === undefined ? ava.serial : ava.serial.skip
 const read = (name: string): string => readFileSync(new URL(`testing/${name}`, import.meta.url), 'utf8')
@@ -39,7 +40,7 @@ function trialOf(rules: string[], tls = false): Trial {
     listeners: [{ name: 'www', address: '192.0.2.2', port: 80, pool: 'web', scripts: ['rule'] }],
   })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
-  return new Trial(result.document, 'www', new Map([['rule', compileAccepted(source)]]))
+  return new Trial(revisionOf(result.document), 'www', new Map([['rule', compileAccepted(source)]]))
 }
 
 type Headers = readonly { name: string; value: string }[]

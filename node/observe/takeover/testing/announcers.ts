@@ -9,6 +9,7 @@ import type { NodeReport } from '../../report.ts'
 import type { ClusterOverview, NodeView } from '../../schemas.ts'
 import { assess } from '../../findings/assess.ts'
 import { comparisonOf } from './comparison.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 const address: string = '192.0.2.100'
 
@@ -58,7 +59,7 @@ export function announcing(...kinds: readonly Announcer[]): ClusterOverview {
   const ids = kinds.map((_, at) => `n${at + 1}`)
   const reports = new Map(ids.map((id, at) => [id, reportOf(id, kinds[at]!)]))
   const input = { self: 'n1', clusterId: 'c', atEpochMs: 0, revision: 0, heart: undefined, history: false }
-  const built = buildOverview({ ...input, document, reports, rates: new Rates() })
+  const built = buildOverview({ ...input, document: effectiveOf(document), reports, rates: new Rates() })
   const nodes = [...ids, 'w'].map((id): NodeView => ({
     id,
     role: id === 'w' ? 'witness' : 'node',
@@ -80,7 +81,7 @@ export function announcing(...kinds: readonly Announcer[]): ClusterOverview {
   const comparison = comparisonOf('n1', Object.fromEntries(faults))
   return assess({
     overview: { ...built, leader: 'n1', quorum: true, nodes, pools },
-    document,
+    document: effectiveOf(document),
     measured: { comparison },
   }).overview
 }

@@ -12,6 +12,7 @@ import type { AuditEntry } from '../../../state/types.ts'
 import { Alarms } from '../alarms.ts'
 import { acknowledged } from '../record.ts'
 import { assessed, nodeOf } from './overview.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const startEpochMs = 1_790_000_000_000
 const healthy = assessed({})
@@ -85,7 +86,7 @@ export class AlarmCluster {
       nowEpochMs: () => startEpochMs + this.nowMs,
       assessment: () => this.#assessment(nodeId),
       state: () => ({
-        document: this.#document,
+        active: revisionOf(this.#document),
         certificates: [],
         isPassive: false,
         level: 11,

@@ -4,6 +4,7 @@ import type { NodeReport } from '../../../observe/report.ts'
 import { assess, type Assessment } from '../../../observe/findings/assess.ts'
 import type { Evidence } from '../../../observe/findings/finding.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 export function reportOf(id: string, more: Partial<NodeReport> = {}): NodeReport {
   return {
@@ -99,5 +100,5 @@ const { document } = ClusterState.empty()
 
 /** The findings of that cluster with these changes. By default its configuration is empty. */
 export function assessed(more: Partial<ClusterOverview>, evidence: Partial<Evidence> = {}): Assessment {
-  return assess({ overview: overviewOf(more), document, ...evidence })
+  return assess({ overview: overviewOf(more), document: effectiveOf(document), ...evidence })
 }

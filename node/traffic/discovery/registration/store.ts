@@ -1,6 +1,6 @@
 /** The format of the `registrations` records, and an index of them by pool. */
 import type { DiscoverySource } from '../../../config/schema/discovery.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import type { Records, RecordWrite, StoredRecord } from '../../../state/records.ts'
 
 export const registrationLimits = { minTtlMs: 1000, defaultTtlMs: 30_000, perToken: 1000 } as const
@@ -27,7 +27,7 @@ export interface StoredRegistration extends Registration {
 
 export const registrationKey = (pool: string, id: string): string => `${pool}/${id}`
 
-export function registrationSourceOf({ pools }: ConfigurationDocument, pool: string): DiscoverySource | undefined {
+export function registrationSourceOf({ pools }: ExpandedDocument, pool: string): DiscoverySource | undefined {
   return pools.find(({ name }) => name === pool)?.discover?.find(({ type }) => type === 'registration')
 }
 
@@ -65,7 +65,7 @@ function read(key: string, record: StoredRecord): StoredRegistration {
 export const removalOf = ({ key, version }: StoredRegistration): RecordWrite => ({ key, value: null, expect: version })
 
 /** The registrations of pools that no longer accept any. No source runs for those, so they would never expire. */
-export function orphansOf(records: Records, document: ConfigurationDocument): StoredRegistration[] {
+export function orphansOf(records: Records, document: ExpandedDocument): StoredRegistration[] {
   return [...registrationsByPool(records)].flatMap(([pool, registrations]) =>
     registrationSourceOf(document, pool) === undefined ? registrations : [],
   )

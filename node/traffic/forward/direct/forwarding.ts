@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isNetworkLocked } from '../../../../libc/network-lock.ts'
 import { directMessages } from '../../../../messages/en/direct.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, EffectiveDocument } from '../../../config/schema/document.ts'
 import type { ListenerCounters, MemberHealth } from '../../../observe/counters.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
 import { healthOfMembers, type HealthOf } from '../shared/listeners.ts'
@@ -104,7 +104,7 @@ export class DirectForwarding {
    * flows, so that a restarted node takes no traffic before it has them.
    * @param document with DNS names and discovery sources expanded
    */
-  async apply(document: ConfigurationDocument): Promise<void> {
+  async apply(document: EffectiveDocument): Promise<void> {
     const isStarting = this.#isStarting
     this.#isStarting = false
     this.#services = servicesOf(document, this.#services)

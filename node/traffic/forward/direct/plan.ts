@@ -2,7 +2,7 @@
 import { directMessages } from '../../../../messages/en/direct.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { servesPort } from '../../../config/rules/direct.ts'
-import type { ConfigurationDocument, Listener, Pool, Vip } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Pool, Vip } from '../../../config/schema/document.ts'
 import { familyOf } from '../../../config/values/address.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
 import { xxHash32 } from '../../proxy/pool/balance/hash.ts'
@@ -44,10 +44,7 @@ export interface PlannedService {
  * @param document with DNS names and discovery sources expanded
  * @param previous the last plan, whose tables are reused where the members are the same
  */
-export function servicesOf(
-  document: ConfigurationDocument,
-  previous: readonly PlannedService[] = [],
-): PlannedService[] {
+export function servicesOf(document: EffectiveDocument, previous: readonly PlannedService[] = []): PlannedService[] {
   const tables = new Map(previous.map(({ pool, table }) => [tableKeyOf(pool), table]))
   return document.listeners.flatMap((listener) => {
     if (listener.forward !== 'direct') return []
@@ -102,7 +99,7 @@ function idOf(text: string): number {
   return xxHash32(bytes, 0, bytes.length, 1) * 0x10000 + (xxHash32(bytes, 0, bytes.length, 2) & 0xffff)
 }
 
-function settingsOf(document: ConfigurationDocument, listener: Listener, vip: Vip, pool: Pool): Service {
+function settingsOf(document: EffectiveDocument, listener: Listener, vip: Vip, pool: Pool): Service {
   const isUdp = listener.protocol === 'udp'
   const sharesProtocol = (other: Listener): boolean =>
     isUdp ? other.protocol === 'udp' || other.protocol === 'dns' || other.http3 === true : other.protocol !== 'udp'

@@ -8,7 +8,7 @@ import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { NodeId } from '../../../../consensus/core/types.ts'
 import { SyscallError } from '../../../../vip/kernel/syscalls.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { ReturnPathReport } from '../../health/return-path-report.ts'
 import type { ListenerCounters } from '../../../observe/counters.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
@@ -65,7 +65,7 @@ export class Forwarding {
   readonly #flows = new FlowTable()
   readonly #sender = new Sender(randomUUID(), () => this.#flows.flows())
   readonly #receivers = new Map<NodeId, Receiver>()
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #services: readonly Service[] = []
   readonly #ranges = new WeakMap<Service, PortRange>()
   /** Whether the kernel has each helper that a service has needed. */
@@ -100,7 +100,7 @@ export class Forwarding {
   }
 
   /** Applies a document. Resolves when the kernel has accepted or refused its rules. */
-  apply(document: ConfigurationDocument): Promise<void> {
+  apply(document: EffectiveDocument): Promise<void> {
     this.#document = document
     return this.#refresh()
   }
@@ -126,7 +126,7 @@ export class Forwarding {
     return this.#working
   }
 
-  async #carryOut(document: ConfigurationDocument): Promise<Message | undefined> {
+  async #carryOut(document: EffectiveDocument): Promise<Message | undefined> {
     clearTimeout(this.#retry)
     const services = servicesOf(document, this.#options.healthOf)
     this.#drain(services)

@@ -6,7 +6,7 @@
  */
 import { durationMs } from '../../../config/values/duration.ts'
 import { defaultListenerDrain } from '../../../config/schema/layer4.ts'
-import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Pool } from '../../../config/schema/document.ts'
 import { returnPathGraceMs } from '../../health/return-path.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
 import { maglevTable, nobody, resolve, tableSize } from '../../proxy/pool/balance/maglev.ts'
@@ -61,7 +61,7 @@ const maxPlaces = 4093
 /** Full weight, as `resolve` counts it. */
 const full = 16
 
-export function servicesOf(document: ConfigurationDocument, health: HealthOf): Service[] {
+export function servicesOf(document: EffectiveDocument, health: HealthOf): Service[] {
   const pools = new Map(document.pools.map((pool) => [pool.name, pool]))
   const vips = new Map(document.vips.map(({ name, address }) => [name, address]))
   return document.listeners.flatMap((listener) => {

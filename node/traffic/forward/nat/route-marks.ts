@@ -4,7 +4,7 @@
  */
 import { polledInterfaces } from '../../../../libc/last-known.ts'
 import { interfaceFinder } from '../../../../vip/kernel/addresses.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { routeMarksFile } from '../../../config/values/appliance-network.ts'
 import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
 import { disk } from '../../../base/disk/disk.ts'
@@ -13,7 +13,7 @@ import { disk } from '../../../base/disk/disk.ts'
 export type RouteMarks = Readonly<Record<string, number>>
 
 /** Undefined if the appliance's file cannot be read now, for example without a free descriptor. */
-export async function readRouteMarks({ vips, listeners }: ConfigurationDocument): Promise<RouteMarks | undefined> {
+export async function readRouteMarks({ vips, listeners }: EffectiveDocument): Promise<RouteMarks | undefined> {
   // The rules must not wait for the time limit. /run is not always a tmpfs.
   if (isStorageStalled()) return undefined
   let marks: Map<string | undefined, number>

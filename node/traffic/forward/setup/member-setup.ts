@@ -1,6 +1,6 @@
 /** What the members of a listener need before it can use them. Pure. */
 import ipaddr from 'ipaddr.js'
-import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../../config/schema/document.ts'
 import { directScripts, gatewayScripts, type Scripts } from './scripts.ts'
 
 export interface MemberSetup {
@@ -11,7 +11,7 @@ export interface MemberSetup {
 }
 
 /** @param document a valid document that contains `listener` */
-export function memberSetup(document: ConfigurationDocument, listener: Listener): MemberSetup {
+export function memberSetup(document: ExpandedDocument, listener: Listener): MemberSetup {
   const { name } = listener
   const vip = document.vips.find((one) => one.name === listener.vip)
   if (listener.forward === 'direct' && vip !== undefined) {
@@ -24,7 +24,7 @@ export function memberSetup(document: ConfigurationDocument, listener: Listener)
 }
 
 /** For each member the nearest of the VIPs that are always on the same node as the listener's. */
-function gatewaysOf({ vips, pools }: ConfigurationDocument, listener: Listener): string[] {
+function gatewaysOf({ vips, pools }: ExpandedDocument, listener: Listener): string[] {
   const own = vips.find(({ name }) => name === listener.vip)
   const candidates = vips.filter((vip) => own === undefined || vip === own || vip.group === own.group)
   const users = [listener, ...listener.routes, ...listener.routes.flatMap((route) => route.pools ?? [])]

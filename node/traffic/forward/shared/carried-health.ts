@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { checksRole } from '../../../config/rules/protocol-check.ts'
-import type { ConfigurationDocument, Member, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Member, Pool } from '../../../config/schema/document.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
 import type { HealthOf } from './listeners.ts'
 
@@ -13,7 +13,7 @@ const serverOf = ({ address, port }: Member): string => `${address} ${port}`
 const isEnabled = ({ state }: Member): boolean => state === 'enabled'
 
 /** The pools that the kernel forwards to, by their listener's endpoint, which no rename changes. */
-function forwardedPools({ listeners, pools, vips }: ConfigurationDocument): Map<string, Pool> {
+function forwardedPools({ listeners, pools, vips }: EffectiveDocument): Map<string, Pool> {
   const found = new Map<string, Pool>()
   for (const { forward, vip, protocol, port, pool: poolName } of listeners) {
     const pool = forward === 'nat' || forward === 'direct' ? pools.find(({ name }) => name === poolName) : undefined
@@ -36,7 +36,7 @@ export class CarriedHealth {
   readonly healthOf: HealthOf = (pool, member) => this.#carried.get(keyOf(pool, member)) ?? this.#checked(pool, member)
 
   /** Call before the health checks and the kernel get the document. */
-  follow(document: ConfigurationDocument): void {
+  follow(document: EffectiveDocument): void {
     const pools = forwardedPools(document)
     const carried = this.#healthOfRemovedNames(document)
     for (const [endpoint, pool] of pools) {
@@ -60,7 +60,7 @@ export class CarriedHealth {
   }
 
   /** `forward: direct` uses the old names until the checks are configured, which takes several turns for a large change. */
-  #healthOfRemovedNames({ pools }: ConfigurationDocument): Map<string, MemberHealth> {
+  #healthOfRemovedNames({ pools }: EffectiveDocument): Map<string, MemberHealth> {
     const removed = new Map<string, MemberHealth>()
     for (const old of new Set(this.#forwarded.values())) {
       const names = new Set(pools.find(({ name }) => name === old.name)?.members.map(({ name }) => name))

@@ -1,7 +1,7 @@
 /** What `forward: nat` and `forward: direct` read from the document in the same way. Pure. */
 import { prefixesOfList } from '../../../config/rules/access-lists.ts'
 import { checksRole } from '../../../config/rules/protocol-check.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Pool } from '../../../config/schema/document.ts'
 import { defaultUdpTimeout } from '../../../config/schema/layer4.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { eligibleMembers } from '../../health/eligible.ts'
@@ -15,7 +15,7 @@ const isProxied = ({ forward, protocol }: Listener): boolean =>
   forward !== 'nat' && forward !== 'direct' && protocol !== 'dns'
 
 /** The document without the listeners that the kernel forwards, and without those of the DNS server. */
-export function forProxy(document: ConfigurationDocument): ConfigurationDocument {
+export function forProxy(document: EffectiveDocument): EffectiveDocument {
   return document.listeners.every(isProxied)
     ? document
     : { ...document, listeners: document.listeners.filter(isProxied) }
@@ -28,7 +28,7 @@ export function idleSecondsOf({ protocol, udpTimeout, tunnelTimeout }: Listener)
 
 /** The prefixes of a listener's access lists. `allow` is undefined when everybody may connect. */
 export function accessOf(
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   { allow = [], deny = [] }: Listener,
 ): { readonly allow: readonly string[] | undefined; readonly deny: readonly string[] } {
   const prefixes = (names: readonly string[]): string[] => names.flatMap((name) => prefixesOfList(document, name))

@@ -1,6 +1,6 @@
 /** Marks the TCP checks of pools whose members do not see the node's address as the source of clients. Pure. */
 import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, HealthCheck, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, HealthCheck, Pool } from '../../../config/schema/document.ts'
 
 /** Only the monitor and its plans know this field. */
 type MarkedCheck = HealthCheck & { readonly clientsUseOtherSource?: true }
@@ -8,7 +8,7 @@ type MarkedCheck = HealthCheck & { readonly clientsUseOtherSource?: true }
 const marked = new WeakMap<Pool, Pool>()
 
 /** The document's pools. Those without a mark are the same objects. */
-export function markOtherSources(document: ConfigurationDocument): readonly Pool[] {
+export function markOtherSources(document: EffectiveDocument): readonly Pool[] {
   const names = new Set(
     document.listeners
       .filter(({ transparent, forward = 'proxy' }) => transparent === true || forward !== 'proxy')

@@ -1,7 +1,13 @@
 /** What the requests of clients have when they reach a pool, so that its checks can send the same. Pure. */
 import { mappedPools } from '../../../config/rules/pool-maps.ts'
 import { poolsOfRoute } from '../../../config/rules/route.ts'
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
+import type {
+  ConfigurationDocument,
+  EffectiveDocument,
+  Listener,
+  Pool,
+  Route,
+} from '../../../config/schema/document.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { sameValue } from '../../../config/values/compare.ts'
 import { filledTemplate, rewrittenHost } from '../../../config/values/predicted-request.ts'
@@ -33,7 +39,7 @@ const marked = new WeakMap<Pool, CheckedPool & { readonly traffic: Traffic }>()
 const builtFrom = new WeakMap<Pool, readonly [Way, ConfigurationDocument['sites']]>()
 
 /** A pool stays the same object for as long as it and its traffic are unchanged. */
-export function withTraffic(pools: readonly Pool[], document: ConfigurationDocument): readonly CheckedPool[] {
+export function withTraffic(pools: readonly Pool[], document: EffectiveDocument): readonly CheckedPool[] {
   const { sites } = document
   const ways = waysOf(document)
   return pools.map((pool) => {
@@ -55,7 +61,7 @@ const sendsRequests = ({ healthCheck, additionalChecks = [] }: Pool): boolean =>
 const followsHost = ({ tls }: Pool): boolean => tls?.enabled === true && tls.serverName === ''
 
 /** By pool: its first way. One with a host name is preferred, and then one by HTTPS. */
-function waysOf({ listeners, maps }: ConfigurationDocument): ReadonlyMap<string, Way> {
+function waysOf({ listeners, maps }: EffectiveDocument): ReadonlyMap<string, Way> {
   const known = knownWays.get(listeners)
   if (known !== undefined && known.maps === maps) return known.ways
   const ways = new Map<string, Way>()

@@ -5,7 +5,7 @@
  * probe tries that first, and otherwise sends a datagram (`../udp-fallback.ts`).
  */
 import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, HealthCheck, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, HealthCheck, Pool } from '../../../config/schema/document.ts'
 import { markOtherSources } from './client-source.ts'
 import { withTraffic } from './traffic.ts'
 
@@ -15,7 +15,7 @@ export type MarkedCheck = HealthCheck & { readonly fallsBackToUdp?: true }
 const marked = new WeakMap<Pool, Pool>()
 
 /** The document's pools, as the health monitor must get them. */
-export function poolsToCheck(document: ConfigurationDocument): readonly Pool[] {
+export function poolsToCheck(document: EffectiveDocument): readonly Pool[] {
   const { listeners } = document
   const pools = withTraffic(markOtherSources(document), document)
   if (!listeners.some(({ protocol }) => protocol === 'udp')) return pools

@@ -4,6 +4,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { VipChecks } from './checks.ts'
 import { ethernetFrame, etherType, ipPacket, ipProtocol, parseResponse, tcpSegment } from './packets.ts'
 import type { VipOutcome } from './plan.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 const missing = vipCheckMessages.missing({ vip: '192.0.2.10', listener: 'a' })
 const direct = (name: string, port: number) => ({ name, protocol: 'tcp', vip: 'v', port, pool: 'p', forward: 'direct' })
@@ -27,7 +28,7 @@ function setUp(listeners: readonly object[], outcomes: Record<string, VipOutcome
     ]
     const result = validateDocument({ vips: [{ name: 'v', address: '192.0.2.10' }], pools, listeners: given })
     if (!result.ok) throw new Error(JSON.stringify(result.problems))
-    checks.configure(result.document)
+    checks.configure(effectiveOf(result.document))
     return result.document.pools[0]!
   }
   const pool = configure(listeners)

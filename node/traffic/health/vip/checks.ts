@@ -5,7 +5,7 @@
  */
 import { vipCheckMessages } from '../../../../messages/en/vipCheck.ts'
 import { causeOf, coded, messageAt, textOf, type Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument, HealthCheck, Member } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, HealthCheck, Member } from '../../../config/schema/document.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { bytesOf } from '../probe/payload.ts'
 import type { ProbeResult } from '../probe/target.ts'
@@ -44,7 +44,7 @@ export class VipChecks {
    * Does not call `onChange` for the faults that it forgets.
    * @param document with its discovered members
    */
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     this.#pools = vipsByPool(document)
     const before = this.#verdicts
     // A renamed listener or member keeps its verdict.

@@ -1,6 +1,6 @@
 /** Which VIPs are checked on the members of which pool. Pure. */
 import type { Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 
 /** A listener with `forward: direct`. Of a port range, the first port is checked. */
 export interface VipTarget {
@@ -36,7 +36,7 @@ export interface PoolVips {
 }
 
 /** By the name of the pool. */
-export function vipsByPool({ listeners, vips, authProviders }: ConfigurationDocument): Map<string, PoolVips> {
+export function vipsByPool({ listeners, vips, authProviders }: EffectiveDocument): Map<string, PoolVips> {
   const pools = new Map<string, PoolVips>()
   const direct = listeners.filter(({ forward }) => forward === 'direct')
   if (direct.length === 0) return pools

@@ -1,5 +1,5 @@
 /** Runs the control law of each pool that has a concurrency limit, and publishes the result to the workers. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { ConcurrencyCounters } from '../../../observe/counters.ts'
 import { LimitLaw } from '../pool/limit/law.ts'
 import { allocateLimiter, Limiter } from '../pool/limit/limiter.ts'
@@ -36,7 +36,7 @@ export class ConcurrencyLimits {
   }
 
   /** A pool's learned limit carries over by pool name. @returns the table with the memory of each limit */
-  configure(document: ConfigurationDocument, table: RouteTable): RouteTable {
+  configure(document: EffectiveDocument, table: RouteTable): RouteTable {
     const before = this.#pools
     this.#pools = new Map()
     for (const { name, concurrencyLimit } of document.pools) {

@@ -1,6 +1,6 @@
 /** Finds the client of a tested request on a listener with `clientAddress`. */
 import { inSlices } from '../../../base/slices/slices.ts'
-import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Listener } from '../../../config/schema/document.ts'
 import { TrustedProxies } from '../runtime/trusted-proxies.ts'
 import { buildAddressSet } from '../shared/address-set.ts'
 import { setsOf } from '../guards/address-lists.ts'
@@ -17,7 +17,7 @@ interface TestedClient {
 
 /** @param question its `source` is the address of the connection */
 export async function explainClient(
-  { accessLists = [] }: ConfigurationDocument,
+  { accessLists = [] }: ExpandedDocument,
   { clientAddress }: Listener,
   question: RouteQuestion,
 ): Promise<TestedClient> {

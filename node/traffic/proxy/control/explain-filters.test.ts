@@ -5,6 +5,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { filtersByName } from '../../../features/filters.ts'
 import { explainRequest } from './explain-filters.ts'
 import { keySettings } from './key-settings.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 async function filtersOf(listener: object, target = '/', source = '10.0.0.1') {
   const checked = validateDocument({
@@ -18,7 +19,7 @@ async function filtersOf(listener: object, target = '/', source = '10.0.0.1') {
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const { document } = checked
   const question = { method: 'GET', target, host: 'a', headers: [], source }
-  return (await explainRequest(document, document.listeners[0]!, question)).filters
+  return (await explainRequest(revisionOf(document), document.listeners[0]!, question)).filters
 }
 const names = async (listener: object, target?: string): Promise<string> =>
   (await filtersOf(listener, target)).map(({ name, owner }) => `${owner}.${name}`).join(' ')

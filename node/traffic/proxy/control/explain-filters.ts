@@ -6,7 +6,7 @@ import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { filtersNamed, positionOf, type AppliedFilter } from '../../../config/filters/resolve.ts'
 import { prefixesOfList } from '../../../config/rules/access-lists.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
+import type { ExpandedDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { filterOrder, type ChainPosition } from '../../../features/filter-order.ts'
@@ -19,6 +19,7 @@ import { explainSteps, type ExplainedRoute } from './explain.ts'
 import type { ActingFilter, AppliedRule, RouteExplanation, RouteQuestion } from './explanation.ts'
 import { keySettings } from './key-settings.ts'
 import type { Pass } from './walk.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 /** An object of the document that can have settings of filters. */
 interface Place {
@@ -39,7 +40,7 @@ interface Places {
 
 /** One tested request. */
 interface Test extends ExplainedRoute {
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly listener: Listener
   readonly source: string
   readonly places: Places
@@ -73,21 +74,22 @@ const otherFilters: { readonly [Name in ChainPosition]?: (places: Places) => Act
  * @param isUntrusted `clientAddress` refuses the connection
  */
 export function explainRequest(
-  document: ConfigurationDocument,
+  revision: Revision,
   listener: Listener,
   question: RouteQuestion,
   isUntrusted: boolean = false,
 ): Promise<RouteExplanation & { readonly filters: ActingFilter[] }> {
-  return inSlices(requestSteps(document, listener, question, isUntrusted))
+  return inSlices(requestSteps(revision, listener, question, isUntrusted))
 }
 
 function* requestSteps(
-  document: ConfigurationDocument,
+  revision: Revision,
   listener: Listener,
   question: RouteQuestion,
   isUntrusted: boolean,
 ): Steps<RouteExplanation & { readonly filters: ActingFilter[] }> {
-  const explained = yield* explainSteps(document, listener, question)
+  const document = revision.expanded
+  const explained = yield* explainSteps(revision, listener, question)
   const { routing } = explained
   const { source } = question
   const test: Test = { ...explained, document, listener, source, places: placesOf(document, listener, routing) }
@@ -190,7 +192,7 @@ function placeOf({ document, places }: Test, { route }: Pass, { owner }: Applied
     : { scope: 'path', object: { name: `${site} ${path}` }, pointer }
 }
 
-function placesOf(document: ConfigurationDocument, configured: Listener, routing: RouteExplanation): Places {
+function placesOf(document: ExpandedDocument, configured: Listener, routing: RouteExplanation): Places {
   // A trusted proxy's https passes `redirectToHttps`.
   const { redirectToHttps: _port, ...withoutRedirect } = configured
   const isRedirected = routing.action === 'redirect' && routing.status === 308

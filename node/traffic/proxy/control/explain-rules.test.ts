@@ -3,6 +3,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
 import { explainRequest } from './explain-filters.ts'
 import { explainRoute } from './explain.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const checked = validateDocument({
   haechi: 1,
@@ -48,7 +49,7 @@ const { document } = checked
 const listener = document.listeners[0]!
 const source = '192.0.2.1'
 const explain = (target: string) =>
-  explainRoute(document, listener, { method: 'GET', target, host: 'a.test', headers: [], source })
+  explainRoute(revisionOf(document), listener, { method: 'GET', target, host: 'a.test', headers: [], source })
 
 test('the tester lists the rules that apply in order, without header values', (t) => {
   t.deepEqual(
@@ -68,7 +69,7 @@ test('the tester lists the rules that apply in order, without header values', (t
 
 test('a rule that refuses another reading is listed, and ends the filters', async (t) => {
   const question = { method: 'GET', target: '/admin;x', host: 'a.test', headers: [], source }
-  const { filters } = await explainRequest(document, listener, question)
+  const { filters } = await explainRequest(revisionOf(document), listener, question)
   t.deepEqual(
     filters.map(({ field }) => field),
     ['/listeners/0/rules/1/respond'],

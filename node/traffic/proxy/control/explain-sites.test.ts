@@ -3,6 +3,7 @@ import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
 import { explainRequest } from './explain-filters.ts'
 import { explainRoute } from './explain.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const headers = { setRequest: [{ name: 'X-Tag', value: 'private' }] }
 const rateLimit = { requests: 5 }
@@ -35,7 +36,13 @@ const { document } = validateDocument({
 })
 
 function ask(target: string, source = '10.0.0.1', host = 'shop.test') {
-  return explainRequest(document, document.listeners[0], { method: 'GET', target, host, headers: [], source })
+  return explainRequest(revisionOf(document), document.listeners[0], {
+    method: 'GET',
+    target,
+    host,
+    headers: [],
+    source,
+  })
 }
 
 test("a path's access lists give their verdict in every spelling, and for the IP address", async (t) => {
@@ -85,7 +92,7 @@ test("a denied path does not cover the callback and logout paths of the site's o
     })
     const request = { method: 'GET', host: 'shop.test', headers: [], source: '10.0.0.1' }
     return ['callback?code=1', 'logout', 'Callback'].map(
-      (name) => explainRoute(own, own.listeners[0], { ...request, target: `/.haechi/${name}` }).status,
+      (name) => explainRoute(revisionOf(own), own.listeners[0], { ...request, target: `/.haechi/${name}` }).status,
     )
   }
   t.deepEqual(statuses({ auth: { provider: 'sso' } }), [0, 0, 403])

@@ -1,13 +1,13 @@
 /** Gives the layers of a request's policy the form that the route tester shows, which has no values. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import { siteGuardsOf, type Layer } from '../../../config/sites/policy.ts'
 import type { AppliedLayer } from './explanation.ts'
 
 export function describeLayer(
-  { sites }: ConfigurationDocument,
+  { sites }: ExpandedDocument,
   { site, path, isDerived, isExact, settings }: Layer,
 ): AppliedLayer {
-  const index = sites!.indexOf(site)
+  const index = sites!.findIndex(({ name }) => name === site.name)
   return {
     site: site.name,
     path: path?.path ?? '',

@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { explainRoute } from './explain.ts'
 import type { RouteExplanation, RouteQuestion } from './explanation.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 function documentWith(routes: readonly object[], listener: object = {}): ConfigurationDocument {
   const checked = validateDocument({
@@ -24,7 +25,7 @@ function documentWith(routes: readonly object[], listener: object = {}): Configu
 const question: RouteQuestion = { method: 'GET', target: '/a/b?c', host: 'a.example', headers: [], source: '192.0.2.1' }
 function ask(routes: readonly object[], more: Partial<RouteQuestion> = {}, listener: object = {}): RouteExplanation {
   const document = documentWith(routes, listener)
-  return explainRoute(document, document.listeners[0]!, { ...question, ...more })
+  return explainRoute(revisionOf(document), document.listeners[0]!, { ...question, ...more })
 }
 
 test('the result names the route, its pools and the target sent to the member', (t) => {

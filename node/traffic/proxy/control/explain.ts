@@ -1,6 +1,6 @@
 /** Explains which route a request would take, and why not the others. It interprets the walk, and sends nothing. */
 import { atOnce, mapSteps, type Steps } from '../../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { Listener } from '../../../config/schema/document.ts'
 import { effectiveListener } from '../../../config/schema/effective.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { ascii } from '../http/message/bytes.ts'
@@ -15,6 +15,7 @@ import { RuleTrace } from './explain-rules.ts'
 import { describeLayer } from './explain-sites.ts'
 import { type RouteExplanation, type RouteQuestion, type RouteRuleKind, routeRuleKinds } from './explanation.ts'
 import { Walker, type Walk } from './walk.ts'
+import type { Revision } from '../../../config/revision/revision.ts'
 
 const nothing: RouteExplanation = {
   outcome: 'malformed',
@@ -29,12 +30,8 @@ const nothing: RouteExplanation = {
 }
 
 /** `listener`: any proxied TCP listener of the document. tcp and tls-passthrough read nothing of the request but `host`. */
-export function explainRoute(
-  document: ConfigurationDocument,
-  listener: Listener,
-  question: RouteQuestion,
-): RouteExplanation {
-  return atOnce(explainSteps(document, listener, question)).routing
+export function explainRoute(revision: Revision, listener: Listener, question: RouteQuestion): RouteExplanation {
+  return atOnce(explainSteps(revision, listener, question)).routing
 }
 
 /** Only `routing` may be shown: the walk has the values of settings. */
@@ -48,7 +45,7 @@ const requestRuleKinds = routeRuleKinds.filter((kind) => kind !== 'alpn' && kind
 
 /** In steps, because a node's main thread must stay responsive with thousands of routes. */
 export function* explainSteps(
-  document: ConfigurationDocument,
+  revision: Revision,
   configured: Listener,
   question: RouteQuestion,
 ): Steps<ExplainedRoute> {
@@ -65,7 +62,7 @@ export function* explainSteps(
   const { secure = listener.protocol !== 'http', poolHealth, country = '', asn = 0 } = question
   const client = { ...assumedClient(listener, question.source, question.host), secure }
   const trace = new RuleTrace(listener)
-  const walker = yield* Walker.of(document, listener, {
+  const walker = yield* Walker.of(revision.effective, listener, {
     locator: { ofClient: () => ({ country: country.toUpperCase(), asn }) },
     poolHealth,
     onRule: (index, route, edited) => trace.add('rules', index, route, edited),
@@ -92,7 +89,7 @@ export function* explainSteps(
     outcome: end.kind === 'ambiguous-path' ? 'refused' : route === undefined ? 'default' : 'route',
     route: route?.name ?? '',
     routes,
-    ...(pass?.layers.length && { sites: pass.layers.map((layer) => describeLayer(document, layer)) }),
+    ...(pass?.layers.length && { sites: pass.layers.map((layer) => describeLayer(revision.expanded, layer)) }),
     ...actionOf(walk),
   }
   const plan = route && walker.plans.of(route)

@@ -9,7 +9,7 @@ import { Thread } from '../../../base/threads/thread.ts'
 import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import { compileMap } from '../maps/compile.ts'
 import type { Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { isDiscoveredName } from '../../../config/values/host-name.ts'
 import type {
   ConcurrencyCounters,
@@ -141,7 +141,7 @@ class Manager implements Proxy {
   readonly #counters: CounterReader
   #table: RouteTable = emptyTable
   /** The document that `#table` was compiled from. */
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   /** What came with the last revision. */
   #persistenceNames: PersistenceNames = noNames
   #held: readonly string[] | undefined
@@ -440,7 +440,7 @@ class Manager implements Proxy {
     return { revision, failures: this.#failures }
   }
 
-  apply(revision: number, document: ConfigurationDocument, names: PersistenceNames = noNames): Promise<ApplyReport> {
+  apply(revision: number, document: EffectiveDocument, names: PersistenceNames = noNames): Promise<ApplyReport> {
     const mine = ++this.#newest
     const work = this.#working.then(async () => {
       // A newer call is queued, and its result covers this one.
@@ -455,7 +455,7 @@ class Manager implements Proxy {
   }
 
   /** Makes the document's table the active one, in the last step. `isEdit`: only members have changed. */
-  *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps<Compilation> {
+  *#compile(revision: number, document: EffectiveDocument, isEdit: boolean): Steps<Compilation> {
     const opened = withPersistenceNames(this.#options.openSecrets?.(document) ?? document, this.#persistenceNames)
     for (const map of document.maps ?? []) yield* compileMap(map)
     if (!isEdit && this.#options.prepareDocument !== undefined) yield* this.#options.prepareDocument(document)
@@ -506,7 +506,7 @@ class Manager implements Proxy {
       set('checking')
   }
 
-  applyMembers(document: ConfigurationDocument): Promise<unknown> {
+  applyMembers(document: EffectiveDocument): Promise<unknown> {
     const work = this.#working.then(async (): Promise<unknown> => {
       const isEdit = this.#document !== undefined && differInMembersOnly(this.#document, document)
       const { changesListeners, replaced } = await inSlices(this.#compile(this.#table.revision, document, isEdit))

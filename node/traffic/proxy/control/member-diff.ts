@@ -1,5 +1,5 @@
 /** Distinguishes a change of discovered members from a change of the configuration. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 
 /** Whether all fields but those in `except` are the same objects. */
 function sameBut<T extends object>(a: T, b: T, ...except: (keyof T)[]): boolean {
@@ -7,7 +7,7 @@ function sameBut<T extends object>(a: T, b: T, ...except: (keyof T)[]): boolean 
 }
 
 /** Whether two documents are expansions of the same configured one. */
-export function differInMembersOnly(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
+export function differInMembersOnly(before: EffectiveDocument, after: EffectiveDocument): boolean {
   return (
     sameBut(before, after, 'pools', 'listeners') &&
     before.listeners.length === after.listeners.length &&

@@ -3,7 +3,7 @@
  * table, and whether several nodes serve the pool at once. Unchanged pools keep their plan objects.
  */
 import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { KeptPool } from '../../../state/sessions/keeper.ts'
 import { serverNames, type EntryType } from '../../../state/sessions/keys.ts'
 import { memberNumbers, poolNumbers } from '../../../state/sessions/layout.ts'
@@ -54,7 +54,7 @@ export class PersistenceGroups {
     return [...this.#groups.values()].map(({ kept }) => kept)
   }
 
-  extend(document: ConfigurationDocument, table: RouteTable): RouteTable {
+  extend(document: EffectiveDocument, table: RouteTable): RouteTable {
     const grouped = table.pools.filter(({ persistence }) => persistence?.group !== undefined)
     this.#update(Map.groupBy(grouped, ({ persistence }) => persistence!.group!))
     const activeActive = activeActivePools(document)
@@ -119,7 +119,7 @@ function hasKeyAtFirstRequest({ type }: NonNullable<PoolPlan['persistence']>): b
   return type === 'source' || type === 'header' || type === 'rdp-cookie'
 }
 
-function activeActivePools(document: ConfigurationDocument): Set<string> {
+function activeActivePools(document: EffectiveDocument): Set<string> {
   const vips = document.vips.filter(({ mode }) => mode === 'active-active').map(({ name }) => name)
   const listeners = vips.length === 0 ? [] : [...vipListeners(document).ofAny(vips)]
   return new Set(listeners.flatMap(({ pool, routes }) => [pool ?? '', ...poolsOfRoutes(routes, document)]))

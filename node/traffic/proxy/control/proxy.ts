@@ -4,7 +4,7 @@
  */
 import type { Message } from '../../../../messages/message.ts'
 import type { PersistenceNames } from '../../../config/change/persistence-names.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { Traffic, TrafficReport } from '../../../observe/traffic/traffic.ts'
 import type {
   ConcurrencyCounters,
@@ -52,15 +52,15 @@ export interface ProxyOptions {
   /** Called when a worker has exhausted its restart budget, so the node cannot serve. */
   readonly failed: (reason: string, reasonCoded: Message) => void
   /** Awaited before a document is compiled. */
-  readonly beforeDocument?: (document: ConfigurationDocument) => Promise<void>
+  readonly beforeDocument?: (document: EffectiveDocument) => Promise<void>
   /** The slow work that `onDocument` depends on. */
-  readonly prepareDocument?: (document: ConfigurationDocument) => Steps
+  readonly prepareDocument?: (document: EffectiveDocument) => Steps
   /** A document has been compiled, and its table is about to go to the workers. */
-  readonly onDocument?: (document: ConfigurationDocument) => void
+  readonly onDocument?: (document: EffectiveDocument) => void
   /** Returns the document to compile, with the secrets of filters in clear. */
-  readonly openSecrets?: (document: ConfigurationDocument) => ConfigurationDocument
+  readonly openSecrets?: (document: EffectiveDocument) => EffectiveDocument
   /** Returns the table that the workers get. Default: the compiled one. */
-  readonly extendTable?: (document: ConfigurationDocument, table: RouteTable) => RouteTable
+  readonly extendTable?: (document: EffectiveDocument, table: RouteTable) => RouteTable
   /** Called when a worker has exited or serves again, so `absence` may have changed. */
   readonly workersChanged?: () => void
   /** Secret of the cluster for persistence (`sessions/keys.ts`); default: a random one. */
@@ -87,9 +87,9 @@ export interface Proxy {
   start(): Promise<void>
   /** Builds the RouteTable, swaps it on every worker, binds and closes listeners. Never cuts a connection of a listener
    *  that stays. Resolves when every worker has applied it. Calls are serialised; only the newest waiting one runs. */
-  apply(revision: number, document: ConfigurationDocument, names?: PersistenceNames): Promise<ApplyReport>
+  apply(revision: number, document: EffectiveDocument, names?: PersistenceNames): Promise<ApplyReport>
   /** Applies another expansion of the last document, under the same revision. Workers get only the changed members. */
-  applyMembers(document: ConfigurationDocument): Promise<unknown>
+  applyMembers(document: EffectiveDocument): Promise<unknown>
   /**
    * Bind mode only: the VIP addresses on which this node may listen; resolves when it listens there, and no longer on
    * any other VIP. `undefined` (kernel mode, the default): listen on every VIP at all times; the fence guards them.

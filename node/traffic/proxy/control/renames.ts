@@ -2,7 +2,7 @@
  * Carries pools and members across a rename. They keep their persistence names, so cookies and entry keys stay valid.
  * They also keep their slots in shared memory, and with them their health and their entries in the session table.
  */
-import type { ConfigurationDocument, ExpandedMember } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedMember } from '../../../config/schema/document.ts'
 import { hasAffinity } from '../../../config/schema/sticky.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
 import { memberNameIn, mergedNamesIn, type PersistenceNames } from '../../../config/change/persistence-names.ts'
@@ -15,7 +15,7 @@ import { entryLifetimeMs } from './departed-slots.ts'
 import type { MemberWatch } from './member-watch.ts'
 
 /** The document for the compiler. Pools and members that need nothing added stay the same objects. */
-export function withPersistenceNames(document: ConfigurationDocument, names: PersistenceNames): ConfigurationDocument {
+export function withPersistenceNames(document: EffectiveDocument, names: PersistenceNames): EffectiveDocument {
   if (names.size === 0) return document
   const renamed = new Set([...names.keys()].map((key) => key.split('/', 1)[0]!))
   const pools = document.pools.map((pool): RunningPool => {

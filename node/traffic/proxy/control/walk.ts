@@ -19,8 +19,7 @@
  * so that a caller can ask for their decisions.
  */
 import { mapSteps, type Steps } from '../../../base/slices/steps.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
-import { effectiveDocument } from '../../../config/expansion/effective.ts'
+import type { EffectiveDocument, Listener, Route } from '../../../config/schema/document.ts'
 import type { Rule } from '../../../config/schema/rule.ts'
 import { derivedGuardsOf } from '../../../config/sites/derived-guards.ts'
 import { partsOf, type Layer } from '../../../config/sites/policy.ts'
@@ -177,7 +176,7 @@ export class Walker {
   /** The route of each plan, in order. */
   readonly routes: ReadonlyMap<RoutePlan, Route>
   readonly plans: RoutePlans
-  readonly #document: ConfigurationDocument
+  readonly #document: EffectiveDocument
   readonly #listener: Listener
   readonly #options: WalkOptions
   readonly #routePlans: readonly RoutePlan[]
@@ -186,7 +185,7 @@ export class Walker {
   readonly #maps: MapSource;
 
   /** Compiles in steps, because a listener can have thousands of routes. */
-  static *of(document: ConfigurationDocument, listener: Listener, options: WalkOptions = {}): Steps<Walker> {
+  static *of(document: EffectiveDocument, listener: Listener, options: WalkOptions = {}): Steps<Walker> {
     const { name, normalizePath = 'match' } = listener
     const { routes = listener.routes.filter(isEnabled), plans = new RoutePlans() } = options
     const byPlan = new Map(
@@ -196,7 +195,7 @@ export class Walker {
       }),
     )
     for (const map of document.maps ?? []) yield* compileMap(map)
-    const derivedGuards = (yield* derivedGuardsOf(effectiveDocument(document))).byListener.get(name)
+    const derivedGuards = (yield* derivedGuardsOf(document)).byListener.get(name)
     const rules = listener.rules?.length ? listener.rules : undefined
     const sites =
       document.sites !== undefined && isHttp(listener)
@@ -209,7 +208,7 @@ export class Walker {
   }
 
   private constructor(
-    document: ConfigurationDocument,
+    document: EffectiveDocument,
     listener: Listener,
     options: WalkOptions & { readonly plans: RoutePlans },
     routes: ReadonlyMap<RoutePlan, Route>,

@@ -7,6 +7,7 @@ import { compileTable } from '../route/compiler.ts'
 import type { RouteTable } from '../route/table.ts'
 import { traitsOf, type Traits } from '../warm-up/traits.ts'
 import type { ToWorker } from '../worker/worker.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 
 const name = 'warm-up'
 const address = '127.0.0.1'
@@ -78,7 +79,7 @@ export function warmUpTable(traits: Partial<Traits> = { plain: true }): RouteTab
   let members = 0
   return compileTable(
     0,
-    checked.document,
+    new Revision(checked.document).effective,
     { listener: first, route: first, pool: first, member: () => members++ },
     new KeptFilterMemory(),
   )

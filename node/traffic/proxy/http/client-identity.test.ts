@@ -6,6 +6,7 @@ import { explainRequest } from '../control/explain-filters.ts'
 import { WorkerPersistence } from '../pool/persistence.ts'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
 import * as h2 from '../testing/http2-peer.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const peer = new FakeConnection().remoteAddress
 const trusting = { trusted: [peer, '10.0.0.0/8'] }
@@ -100,7 +101,7 @@ test('the route tester takes the scheme from a trusted proxy only', async (t) =>
       headers: [{ name: 'X-Forwarded-Proto', value: 'https' }],
     }
     const { secure } = await explainClient(document, listener, sent)
-    const { action, filters } = await explainRequest(document, listener, { ...sent, secure })
+    const { action, filters } = await explainRequest(revisionOf(document), listener, { ...sent, secure })
     t.is(action, source === peer ? 'pools' : 'redirect')
     t.is(
       filters.some(({ name }) => name === 'redirectToHttps'),

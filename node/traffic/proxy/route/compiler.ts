@@ -1,5 +1,5 @@
 /** Compiles documents into route tables. Whatever a document leaves unchanged keeps its plan object. Pure. */
-import type { ConfigurationDocument, Listener, Member, Pool, Route } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Member, Pool, Route } from '../../../config/schema/document.ts'
 import { listEdit, withListEdit } from '../../../config/values/list-edit.ts'
 import { same } from '../../../config/values/same.ts'
 import { atOnce, type Steps } from '../../../base/slices/steps.ts'
@@ -61,7 +61,7 @@ const noHeaders: TrustedHeaders = {}
 export class TableCompiler {
   readonly #slots: Slots
   readonly #memory: FilterMemory
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #pools: readonly PoolPlan[] = []
   #poolSlots: ReadonlyMap<string, number> = new Map()
   #listeners: ReadonlyMap<string, CompiledListener> = new Map()
@@ -78,7 +78,7 @@ export class TableCompiler {
   }
 
   /** One compilation must end before the next begins, and `document` must not be modified later. */
-  *compile(revision: number, document: ConfigurationDocument): Steps<Compilation> {
+  *compile(revision: number, document: EffectiveDocument): Steps<Compilation> {
     const members: ChangedMember[] = []
     const poolList = new ListUpdate(this.#document?.pools, this.#pools, document.pools)
     for (const [index, pool] of poolList.candidates) {
@@ -140,7 +140,7 @@ export class TableCompiler {
   }
 
   /** A site keeps its plan until it changes, or one of its access lists does. */
-  *#compileSites(document: ConfigurationDocument): Steps {
+  *#compileSites(document: EffectiveDocument): Steps {
     const { sites = [] } = document
     const before = this.#sites
     const previous = this.#document
@@ -225,7 +225,7 @@ export class TableCompiler {
 /** Compiles one document without interruption. */
 export function compileTable(
   revision: number,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   slots: Slots,
   memory: FilterMemory,
 ): RouteTable {
@@ -241,7 +241,7 @@ function sameGuards(before: ListenerGuards | undefined, after: ListenerGuards | 
   })
 }
 
-function otherSections(document: ConfigurationDocument | undefined): object {
+function otherSections(document: EffectiveDocument | undefined): object {
   return { ...document, pools: undefined, listeners: undefined, servers: undefined, sites: undefined }
 }
 

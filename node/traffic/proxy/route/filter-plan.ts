@@ -3,7 +3,7 @@ import { prefixesOfList } from '../../../config/rules/access-lists.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import type { RateLimit } from '../../../config/schema/base/limits.ts'
 import type { AccessLog } from '../../../config/schema/base/observation.ts'
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
 import type { SpanQueue, TraceOrigin } from '../../../observe/rings/span-queue.ts'
 import type { AddressSetData } from '../shared/address-set.ts'
 import type { RateMemory } from '../shared/pooled-rate-table.ts'
@@ -78,7 +78,7 @@ export interface FilterMemory {
   addressSet(name: string, prefixes: readonly string[]): AddressSetData
 }
 
-export function filtersOf(listener: Listener, document: ConfigurationDocument, memory: FilterMemory): FiltersPlan {
+export function filtersOf(listener: Listener, document: EffectiveDocument, memory: FilterMemory): FiltersPlan {
   const lists = (names: readonly string[] | undefined): AddressSetData[] =>
     (names ?? []).map((name) => memory.addressSet(name, prefixesOfList(document, name)))
   const { accessLog, requestId, trace, clientAddress, connectionRateLimit: perSource } = listener
@@ -130,7 +130,7 @@ export function filtersOf(listener: Listener, document: ConfigurationDocument, m
 /** Undefined: the settings name none. */
 export function accessListsOf(
   owners: readonly Pick<Route, 'access'>[],
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   memory: FilterMemory,
 ): AccessLists | undefined {
   const names = new Set(owners.flatMap(({ access }) => [...(access?.allowLists ?? []), ...(access?.denyLists ?? [])]))

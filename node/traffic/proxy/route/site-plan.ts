@@ -1,5 +1,5 @@
 /** A site as the workers need it: its settings, and the shared memory that all listeners use for it. Pure. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { layerIdOf } from '../../../config/sites/policy.ts'
 import { sitePlanners } from '../../../features/plans.ts'
@@ -24,7 +24,7 @@ export interface SitePlan {
   readonly layers: readonly LayerPlan[]
 }
 
-export function sitePlanOf(site: SitePolicy, document: ConfigurationDocument, memory: FilterMemory): SitePlan {
+export function sitePlanOf(site: SitePolicy, document: EffectiveDocument, memory: FilterMemory): SitePlan {
   const layers = [undefined, ...(site.paths ?? [])].map((path): LayerPlan => {
     const settings = path ?? site
     // Without the prefix, a route of a listener named `sites` would have the same name.

@@ -3,7 +3,7 @@
  * them. `matcher.ts` chooses the route. Pure.
  */
 import type { Balance, HashOn } from '../../../config/schema/balance.ts'
-import type { ConfigurationDocument, ExpandedMember, Listener, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedMember, Listener, Pool } from '../../../config/schema/document.ts'
 import { filterSettingsOf } from '../../../config/schema/filter-settings.ts'
 import type { ErrorPage, RewriteResponse } from '../../../config/schema/http.ts'
 import { durationMs } from '../../../config/values/duration.ts'
@@ -253,7 +253,7 @@ export function poolPlanOf(
 
 function featurePlansOf(
   listener: Listener,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   memory: FilterMemory,
   sites: SiteNeeds | undefined,
 ): FeaturePlans {
@@ -270,7 +270,7 @@ type ResolvedParts = Pick<ListenerPlan, 'slot' | 'pool' | 'routes' | 'siteNeeds'
 export function listenerPlanOf(
   listener: Listener,
   { slot, pool, routes, siteNeeds, derivedGuards, trustedHeaders }: ResolvedParts,
-  document: ConfigurationDocument,
+  document: EffectiveDocument,
   memory: FilterMemory,
 ): ListenerPlan {
   return {

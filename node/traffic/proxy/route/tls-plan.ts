@@ -1,6 +1,6 @@
 /** The workers' TLS settings for listeners and pools. Certificates are only named, and arrive separately. Pure. */
 import { tlsWithIdentity } from '../../../config/rules/member-identity.ts'
-import type { ConfigurationDocument, ExpandedMember, Listener, Pool } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedMember, Listener, Pool } from '../../../config/schema/document.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { policyOf, type TlsPolicy } from '../../../config/values/tls-policy.ts'
 import { trustDomainOf } from '../../../base/x509/spiffe-id.ts'
@@ -51,7 +51,7 @@ export interface PoolTlsPlan extends TlsPolicy {
 /** Undefined: connections of the listener are plain. */
 export function listenerTlsOf(
   listener: Listener,
-  { acme }: ConfigurationDocument,
+  { acme }: EffectiveDocument,
   sites?: SiteNeeds,
 ): ListenerTlsPlan | undefined {
   const { tls } = listener

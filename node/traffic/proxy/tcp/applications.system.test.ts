@@ -10,6 +10,7 @@ import { explainRoute } from '../control/explain.ts'
 import { Backend, Client, TestProxy, until } from '../testing/proxy.ts'
 import { loopbackToken, rdpRequest } from '../testing/rdp.ts'
 import { materialOf, pairs, TlsClient } from '../testing/tls.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const test = ava.serial
 const names = ['a', 'b', 'c']
@@ -62,7 +63,10 @@ for (const [transport, proxy] of Object.entries(proxies)) {
     t.deepEqual(await Promise.all(['127.0.1.1', '127.0.1.2', '127.0.2.1'].map(from)), ['a', 'b', ''])
     t.is(await from('127.0.1.1'), '', 'the route’s rate limit')
     const question = { method: 'GET', target: '/', host: 'db', headers: [], source: '127.0.1.2' }
-    t.like(explainRoute(document, document.listeners[0]!, question), { route: 'net', routes: [{ fails: ['sources'] }] })
+    t.like(explainRoute(revisionOf(document), document.listeners[0]!, question), {
+      route: 'net',
+      routes: [{ fails: ['sources'] }],
+    })
     await proxy.apply(routed({ name: 'renamed', routes: routes.toReversed(), pool: 'c' }))
     t.deepEqual(await Promise.all(['127.0.1.1', '127.0.2.1'].map(from)), ['b', 'c'])
     await proxy.apply(routed({ name: 'renamed', pool: 'c' }))

@@ -2,7 +2,6 @@
  * For tests: connections without a kernel. The test controls when a peer connects, sends and closes, and how much
  * output is accepted. That lets it reach states that real sockets reach only by chance.
  */
-import { effectiveDocument } from '../../../config/expansion/effective.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { filters } from '../../../features/filters.ts'
 import type { FilterFactory } from '../http/filter.ts'
@@ -25,6 +24,7 @@ import { allocate, ListenerField, Shared } from '../shared/memory.ts'
 import type { Connection, ConnectionOwner, Endpoints, Transport } from '../transport/transport.ts'
 import { noOwner } from '../transport/accepted.ts'
 import { indexSitePlans } from '../route/site-table.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 export class FakeConnection implements Connection {
   owner: ConnectionOwner = noOwner
@@ -132,7 +132,7 @@ export class FakeProxy {
   constructor(input: unknown, extraFilters: readonly FilterFactory[] = [], descriptorLimits?: DescriptorLimits) {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
-    const document = checked.document.sites === undefined ? checked.document : effectiveDocument(checked.document)
+    const document = effectiveOf(checked.document)
     let next = 0
     let pools = 0
     const compiled = compileTable(

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs'
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { until } from '../../../../testing/until.ts'
-import { effectiveDocument } from '../../../config/expansion/effective.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { createProxy } from '../control/manager.ts'
 import type { Proxy, ProxyOptions } from '../control/proxy.ts'
 import { freePort } from '../../../../testing/ports.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 export { until }
 
@@ -131,7 +131,7 @@ export class TestProxy {
   async apply(input: unknown): Promise<ConfigurationDocument> {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
-    const document = checked.document.sites === undefined ? checked.document : effectiveDocument(checked.document)
+    const document = effectiveOf(checked.document)
     await this.proxy.apply(++this.#revision, document)
     for (const pool of document.pools)
       for (const member of pool.members)

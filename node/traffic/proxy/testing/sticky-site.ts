@@ -1,9 +1,10 @@
 /** For tests: a real proxy before four servers, and visitors that keep their cookies, key and address. */
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import type { SessionUpdate } from '../../../state/sessions/keeper.ts'
 import { followRenames, noNames, type PersistenceNames } from '../../../config/change/persistence-names.ts'
 import { Backend, Client, TestProxy } from './proxy.ts'
+import { effectiveOf } from '../../../config/testing/revisions.ts'
 
 /** The persistence settings that work with HTTP. */
 export const httpPersistence: Readonly<Record<string, object>> = {
@@ -31,7 +32,7 @@ export class StickySite {
   readonly proxy: TestProxy
   readonly replicated: readonly SessionUpdate[]
   readonly #servers: readonly Backend[]
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   #names: PersistenceNames = noNames
   #revision = 0
   #visitors = 0
@@ -76,7 +77,7 @@ export class StickySite {
     const listeners = [{ name: 'web', address: '127.0.0.1', port: this.proxy.port, ...listener }]
     const checked = validateDocument({ haechi: 1, pools, listeners })
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
-    const { document } = checked
+    const document = effectiveOf(checked.document)
     this.#names = followRenames(this.#document ?? document, document, this.#names)
     this.#document = document
     await this.proxy.proxy.apply(++this.#revision, document, this.#names)

@@ -1,5 +1,5 @@
 /** The references to access lists. Pure. */
-import type { ConfigurationDocument, Listener } from '../../../../node/api/contract/types.ts'
+import type { AnyDocument, Listener } from '../../../../node/api/contract/types.ts'
 import { changeSiteParts, siteUsers } from './sites.ts'
 
 type Owner = Pick<Listener, 'access'>
@@ -8,7 +8,7 @@ const hasList = ({ access }: Owner, name: string): boolean =>
   access?.allowLists?.includes(name) === true || access?.denyLists?.includes(name) === true
 
 /** The listeners, routes, sites and paths that name the list. */
-export function usersOfAccessList(document: ConfigurationDocument, name: string): string[] {
+export function usersOfAccessList(document: AnyDocument, name: string): string[] {
   const uses = (owner: Owner): boolean => hasList(owner, name)
   const users = document.listeners.flatMap((listener) => {
     const lists = [listener.allow, listener.deny, listener.clientAddress?.trustedLists]
@@ -21,7 +21,7 @@ export function usersOfAccessList(document: ConfigurationDocument, name: string)
 }
 
 /** Renames the list at an index. Its users follow, unless another list has the old or the new name. */
-export function renameAccessList(document: ConfigurationDocument, at: number, name: string): ConfigurationDocument {
+export function renameAccessList(document: AnyDocument, at: number, name: string): AnyDocument {
   const lists = document.accessLists ?? []
   const before = lists[at]!.name
   const accessLists = lists.with(at, { ...lists[at]!, name })

@@ -2,7 +2,7 @@
  * Simple checks of a draft while the user types, for immediate feedback in their language. The node validates
  * everything again. `field` is a JSON pointer, as in the node's own problems. Pure.
  */
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import { patterns, type FieldMetadata } from '../../../../node/config/field-metadata.ts'
 import { propertiesOf } from './metadata.ts'
 import { featureReferences } from './references.ts'
@@ -142,7 +142,7 @@ function checkFields(path: string, pointer: string, value: object, found: Failed
 }
 
 /** At most one finding for each field. */
-export function check(document: ConfigurationDocument): FailedCheck[] {
+export function check(document: ExpandedDocument): FailedCheck[] {
   const found = checkRelations(document)
   checkFields('', '', document, found)
   const seen = new Set<string>()
@@ -150,7 +150,7 @@ export function check(document: ConfigurationDocument): FailedCheck[] {
 }
 
 /** The checks that the metadata cannot express: references, duplicates, and rules that involve several fields. */
-function checkRelations(document: ConfigurationDocument): FailedCheck[] {
+function checkRelations(document: ExpandedDocument): FailedCheck[] {
   const found: FailedCheck[] = []
   const add = (field: string, code: CheckCode, rest: Omit<Fault, 'code'> = {}) => found.push({ field, code, ...rest })
   const integer = (field: string, value: number | undefined, min: number, max: number) => {

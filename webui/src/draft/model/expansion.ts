@@ -1,11 +1,11 @@
 /** Between the stored document, which the draft holds, and its expansion, which pages show and edit. Pure. */
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
-import { expandSites, expansionOf } from '../../../../node/config/expansion/expand.ts'
+import type { AnyDocument, ConfigurationDocument, ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import { originOf } from '../../../../node/config/expansion/origins.ts'
 import { fieldInSite } from '../../../../node/config/expansion/own-pools.ts'
 import { withExpandedEdits, type WriteBack } from '../../../../node/config/expansion/write-back.ts'
+import { revisionOf } from './revisions.ts'
 
-export { expandSites }
+export { revisionOf }
 
 /** For a document in which edits of pools have taken one out of its site: the document before these edits. */
 const starts = new WeakMap<ConfigurationDocument, ConfigurationDocument>()
@@ -14,28 +14,21 @@ const starts = new WeakMap<ConfigurationDocument, ConfigurationDocument>()
  * Stores a change of the expanded document. A pool with a value that a site cannot hold, such as an emptied number,
  * leaves its site. Successive edits of pools are therefore stored as one, so that it returns with the next keystroke.
  */
-export function withEdit(
-  stored: ConfigurationDocument,
-  change: (document: ConfigurationDocument) => ConfigurationDocument,
-): WriteBack {
-  const shown = expandSites(stored)
-  const edited = change(shown)
-  const sections = Object.keys({ ...shown, ...edited }) as (keyof ConfigurationDocument)[]
-  if (sections.some((key) => key !== 'pools' && shown[key] !== edited[key])) return withExpandedEdits(stored, edited)
-  const start = starts.get(stored) ?? stored
-  const result = withExpandedEdits(start, { ...expandSites(start), pools: edited.pools })
-  const own = new Set(
-    expandSites(start)
-      .pools.slice(start.pools.length)
-      .map(({ name }) => name),
-  )
-  if (result.ok && result.document.pools.some(({ name }) => own.has(name))) starts.set(result.document, start)
+export function withEdit(stored: ConfigurationDocument, change: (document: AnyDocument) => AnyDocument): WriteBack {
+  const { expanded: shown, expansion } = revisionOf(stored)
+  const edited = change(shown) as ExpandedDocument
+  const sections = Object.keys({ ...shown, ...edited }) as (keyof AnyDocument)[]
+  if (sections.some((key) => key !== 'pools' && shown[key] !== edited[key])) return withExpandedEdits(expansion, edited)
+  const start = revisionOf(starts.get(stored) ?? stored)
+  const result = withExpandedEdits(start.expansion, { ...start.expanded, pools: edited.pools })
+  const own = new Set(start.expanded.pools.slice(start.stored.pools.length).map(({ name }) => name))
+  if (result.ok && result.document.pools.some(({ name }) => own.has(name))) starts.set(result.document, start.stored)
   return result
 }
 
 /** The pointer of the field that shows a value of the stored document. The reverse of `storedPointer`. */
 export function shownPointer(stored: ConfigurationDocument, pointer: string): string {
-  const expansion = expansionOf(stored)
+  const { expansion } = revisionOf(stored)
   const { listeners, pools } = expansion.document
   const [, at, routeAt, inRoute = ''] = /^\/listeners\/(\d+)\/routes\/(\d+)(.*)$/.exec(pointer) ?? []
   const route = stored.listeners[Number(at)]?.routes[Number(routeAt)]

@@ -1,20 +1,20 @@
 /** Edits of VIP groups: which VIPs move together, and where each group should be. Pure. */
-import type { ConfigurationDocument, Failover } from '../../../../node/api/contract/types.ts'
+import type { AnyDocument, ExpandedDocument, Failover } from '../../../../node/api/contract/types.ts'
 import { newFailover, withOptional } from './operations.ts'
 import { impliedAt, withDefaults } from './metadata.ts'
 
-type Change = (document: ConfigurationDocument) => ConfigurationDocument
+type Change = (document: AnyDocument) => AnyDocument
 export type VipGroup = NonNullable<Failover['groups']>[number]
 
 export const newVipGroup = (name: string): VipGroup => withDefaults('/failover/groups/[]', { name, preferredNode: '' })
 
 /** Names of the groups that VIPs are in, in their order. */
-export const groupsOf = ({ vips }: Pick<ConfigurationDocument, 'vips'>): string[] => [
+export const groupsOf = ({ vips }: Pick<ExpandedDocument, 'vips'>): string[] => [
   ...new Set(vips.flatMap(({ group }) => group ?? [])),
 ]
 
 /** Removes `failover` settings that have no effect, and the section itself if it is then empty. */
-function tidied({ failover, ...document }: ConfigurationDocument): ConfigurationDocument {
+function tidied({ failover, ...document }: AnyDocument): AnyDocument {
   if (failover === undefined) return document
   const names = groupsOf(document)
   const groups = failover.groups?.filter(({ name, preferredNode }) => names.includes(name) && preferredNode !== '')

@@ -1,5 +1,5 @@
 /** Reads the field metadata that is generated from the schema: look-up by pointer, defaults and applicability. Pure. */
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { ConfigurationDocument, ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import { fieldMetadata, type FieldMetadata } from '../../../../node/config/field-metadata.ts'
 import { effectiveKindOf } from '../../../../node/config/values/route-kinds.ts'
 
@@ -84,7 +84,7 @@ export const appliesTo = (field: FieldMetadata | undefined, kind: string): boole
  * Whether the listener, route or health check that contains the field at `pointer` uses it. True for all other fields,
  * and for one that a route has, so that the user can remove it.
  */
-export function appliesAt(document: ConfigurationDocument, pointer: string): boolean {
+export function appliesAt(document: ExpandedDocument, pointer: string): boolean {
   const [, i, j, name = ''] = /^\/listeners\/(\d+)\/routes\/(\d+)\/(\w+)$/.exec(pointer) ?? []
   const { protocol = '', routes } = document.listeners[Number(i)] ?? {}
   const route = routes?.[Number(j)]

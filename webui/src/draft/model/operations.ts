@@ -1,6 +1,8 @@
 /** The edits that the editors make, as functions from document to document, and new objects with the defaults. Pure. */
 import type {
+  AnyDocument,
   ConfigurationDocument,
+  ExpandedDocument,
   Failover,
   HealthCheck,
   Listener,
@@ -12,12 +14,12 @@ import type {
 import { withDefaults } from './metadata.ts'
 import { renameInFeatures } from './references.ts'
 import { changeSiteParts, changeSites, type SitePolicy } from './sites.ts'
-import { expansionOf } from '../../../../node/config/expansion/expand.ts'
 import { poolNameOf, usualPoolName, type ServerOwner } from '../../../../node/config/expansion/own-pools.ts'
 import { testedPools, withTestedPool } from './rules.ts'
 import { mapPlaces, ownAddressesOf, vipNamesOf } from '../../../../node/config/values/listener-address.ts'
+import { revisionOf } from './revisions.ts'
 
-type Change = (document: ConfigurationDocument) => ConfigurationDocument
+type Change = (document: AnyDocument) => AnyDocument
 
 const replace = <T extends { readonly name: string }>(list: readonly T[], name: string, change: (item: T) => T): T[] =>
   list.map((item) => (item.name === name ? change(item) : item))
@@ -153,7 +155,7 @@ export const renameVip =
 export const renameListener =
   (name: string, next: string): Change =>
   (stored) => {
-    const implicit = expansionOf(stored).implicit.filter((one) => one.name === name)
+    const implicit = revisionOf(stored).expansion.implicit.filter((one) => one.name === name)
     const d = renameInFeatures({ ...stored, listeners: [...stored.listeners, ...implicit] }, 'listeners', name, next)
     return changeListener(name, (l) => ({ ...l, name: next }))(
       changeSites(d, (site) => withListen(site, 'listener', name, next)),
@@ -161,14 +163,14 @@ export const renameListener =
   }
 
 /** Names of the listeners that send traffic to the pool. */
-export const usersOfPool = (document: ConfigurationDocument, pool: string): string[] =>
+export const usersOfPool = (document: ExpandedDocument, pool: string): string[] =>
   document.listeners
     .filter(
       (l) => l.pool === pool || testedPools(l).includes(pool) || l.routes.some((r) => poolsOfRoute(r).includes(pool)),
     )
     .map((l) => l.name)
 /** `usersOfPool` for all pools in one pass, because a list of hundreds is rendered every second. */
-export function usersByPool({ listeners }: ConfigurationDocument): ReadonlyMap<string, readonly string[]> {
+export function usersByPool({ listeners }: ExpandedDocument): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>()
   for (const listener of listeners) {
     const { name, pool, routes } = listener
@@ -184,7 +186,7 @@ export function usersByPool({ listeners }: ConfigurationDocument): ReadonlyMap<s
   }
   return users
 }
-export const usersOfVip = (document: ConfigurationDocument, vip: string): string[] =>
+export const usersOfVip = (document: ExpandedDocument, vip: string): string[] =>
   document.listeners.filter((l) => vipNamesOf(l).includes(vip)).map((l) => l.name)
 
 /** `name`, or `name-2`, `name-3` …: the first that is free. */
@@ -206,7 +208,7 @@ export const newListenerTls: NonNullable<Listener['tls']> = withDefaults('/liste
 /** Makes an address of a listener a VIP. A listener may not have a VIP's address, so all that do now name the VIP. */
 export const makeVipOf =
   (listener: string, wanted: string) =>
-  (document: ConfigurationDocument): ConfigurationDocument => {
+  (document: AnyDocument): AnyDocument => {
     if (!document.listeners.some((one) => ownAddressesOf(one).includes(wanted))) return document
     const vip = { ...newVip(freeName(listener, document.vips)), address: wanted }
     const listeners = document.listeners.map((one) =>

@@ -1,7 +1,7 @@
 /** From a JSON pointer of the document to names that people know and to the page where the field is edited. Pure. */
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 import { features } from '../../features/installed.ts'
 import { policyHref } from './sites.ts'
+import type { AnyDocument } from '../../../../node/api/contract/types.ts'
 
 export interface Place {
   /** The path, with names in place of indexes: `pools/web/members/b/port`. */
@@ -21,7 +21,7 @@ const corePlaces: Readonly<Record<string, string>> = {
   failover: '/vips',
 }
 
-export function placeOf(pointer: string, document: ConfigurationDocument | undefined): Place {
+export function placeOf(pointer: string, document: AnyDocument | undefined): Place {
   const keys = pointer
     .split('/')
     .slice(1)

@@ -1,5 +1,5 @@
 /** The port that the console proposes for a listener, and when that port follows a change of the protocol. */
-import type { ConfigurationDocument, Listener } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Listener } from '../../../../node/api/contract/types.ts'
 import { sharePlace, wildcardOf } from '../../../../node/config/values/listener-address.ts'
 
 const usualPorts = { http: [80, 8080, 8081, 8082, 8083, 8090], https: [443, 8443, 8444, 8445], dns: [53] } as const
@@ -10,7 +10,7 @@ type PortOrigin = 'proposed' | 'typed'
 
 /** The first usual port of the protocol that no other TCP listener has at the listener's address. */
 export function proposedPort(
-  { listeners }: ConfigurationDocument,
+  { listeners }: ExpandedDocument,
   listener: Listener,
   protocol: keyof typeof usualPorts,
 ): number {
@@ -26,7 +26,7 @@ export function proposedPort(
 
 /** The port after a change to `protocol`. Only a proposed port, or the standard port of the other protocol, moves. */
 export function portAfter(
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   listener: Listener,
   protocol: Listener['protocol'],
   origin: PortOrigin | undefined,

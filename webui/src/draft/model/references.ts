@@ -1,15 +1,15 @@
 /** The fields in which features name pools and listeners. */
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { AnyDocument, ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import type { Reference } from '../../features/feature.ts'
 import { features } from '../../features/installed.ts'
 
 type List = 'pools' | 'listeners'
 
-export const featureReferences = (document: ConfigurationDocument, list: List): Reference[] =>
+export const featureReferences = (document: AnyDocument, list: List): Reference[] =>
   features.flatMap(({ references }) => references?.[list]?.(document) ?? [])
 
 /** The objects of features that use the pool. */
-export const featureUsersOfPool = (document: ConfigurationDocument, pool: string) =>
+export const featureUsersOfPool = (document: ExpandedDocument, pool: string) =>
   featureReferences(document, 'pools').flatMap(({ name, pointer, user }) =>
     name === pool && user !== undefined ? { ...user, pointer } : [],
   )
@@ -20,7 +20,7 @@ function withValueAt(parent: unknown, [key, ...rest]: readonly string[], value: 
   return Array.isArray(parent) ? parent.with(Number(key), child) : { ...(parent as object), [key]: child }
 }
 
-export const renameInFeatures = (document: ConfigurationDocument, list: List, name: string, next: string) =>
+export const renameInFeatures = (document: AnyDocument, list: List, name: string, next: string) =>
   featureReferences(document, list)
     .filter((reference) => reference.name === name)
     .reduce(

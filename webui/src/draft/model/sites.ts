@@ -1,5 +1,5 @@
 /** The entries of `sites`, for the pages whose objects they refer to. Pure. */
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { AnyDocument, ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 
 export type SitePolicy = NonNullable<ConfigurationDocument['sites']>[number]
 export type SitePath = NonNullable<SitePolicy['paths']>[number]
@@ -15,7 +15,7 @@ export const policyHref = ({ name, hosts }: SitePolicy): string =>
   `/sites/${encodeURIComponent(hosts[0] ?? name)}?policy=${encodeURIComponent(name)}`
 
 /** The sites (`sites/shop`) and paths (`sites/shop/admin`) for which `uses` holds. */
-export const siteUsers = ({ sites = [] }: ConfigurationDocument, uses: (part: SitePart) => boolean): string[] =>
+export const siteUsers = ({ sites = [] }: AnyDocument, uses: (part: SitePart) => boolean): string[] =>
   sites.flatMap((site) =>
     partsOf(site)
       .filter(uses)
@@ -24,17 +24,14 @@ export const siteUsers = ({ sites = [] }: ConfigurationDocument, uses: (part: Si
 
 type SiteRoute = NonNullable<SitePolicy['routes']>[number]
 
-export const changeSites = (
-  document: ConfigurationDocument,
-  change: (site: SitePolicy) => SitePolicy,
-): ConfigurationDocument =>
+export const changeSites = (document: AnyDocument, change: (site: SitePolicy) => SitePolicy): AnyDocument =>
   document.sites === undefined ? document : { ...document, sites: document.sites.map(change) }
 
 /** Applies `change` to every site, and to its paths and routes. A site in which it changes nothing keeps its identity. */
 export const changeSiteParts = (
-  document: ConfigurationDocument,
+  document: AnyDocument,
   change: <Part extends SitePart | SiteRoute>(part: Part) => Part,
-): ConfigurationDocument =>
+): AnyDocument =>
   changeSites(document, (site) => {
     let next = change(site)
     for (const list of ['paths', 'routes'] as const) {

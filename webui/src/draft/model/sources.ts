@@ -1,5 +1,5 @@
 /** Edits of a pool's `discover` sources and of the connections that they use. Pure. */
-import type { ConfigurationDocument, Pool } from '../../../../node/api/contract/types.ts'
+import type { AnyDocument, Pool } from '../../../../node/api/contract/types.ts'
 import type { ConnectionType, Discovery, DiscoveryType, Source } from '../../features/feature.ts'
 import { sameValue } from './difference.ts'
 import { withDefaults } from './metadata.ts'
@@ -24,14 +24,14 @@ export function withSourceName(source: Source, name: string): Source {
 }
 
 /** The section is left out while it has only defaults. */
-export function withDiscovery(document: ConfigurationDocument, change: Partial<Discovery>): ConfigurationDocument {
+export function withDiscovery(document: AnyDocument, change: Partial<Discovery>): AnyDocument {
   const defaults: Discovery = withDefaults('/discovery')
   const next = { ...(document.discovery ?? defaults), ...change }
   const isDefault = sameValue(next, defaults)
   return withOptional(document, 'discovery', isDefault ? undefined : next)
 }
 
-export const poolsUsing = ({ pools }: ConfigurationDocument, type: ConnectionType, connection: string): string[] =>
+export const poolsUsing = ({ pools }: AnyDocument, type: ConnectionType, connection: string): string[] =>
   pools
     .filter(({ discover }) => discover?.some((source) => source.type === type && source.connection === connection))
     .map(({ name }) => name)

@@ -1,7 +1,7 @@
 /** Groups of VIPs: which there are, who holds them, and where each should be. */
 import { useTranslation } from 'react-i18next'
 import { SimpleGrid } from '@mantine/core'
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import { useOverviewPart } from '../../api/queries.ts'
 import { byName, DataTable, type Column } from '../../display/DataTable.tsx'
 import { Panel } from '../../display/Panel.tsx'
@@ -30,7 +30,7 @@ export function VipGroups({
   document,
   choices,
 }: {
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly choices: readonly Choice[]
 }) {
   const { t } = useTranslation()

@@ -2,7 +2,7 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { useLocation } from 'wouter'
-import type { ConfigurationDocument, Failover, Vip } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Failover, Vip } from '../../../../node/api/contract/types.ts'
 import { useOverviewPart } from '../../api/queries.ts'
 import { AddButton } from '../../display/Allowed.tsx'
 import { byName, DataTable, type Column } from '../../display/DataTable.tsx'
@@ -192,7 +192,7 @@ export function Vips() {
 }
 
 /** Which node should hold the VIPs: for all of them together, since the leader holds them. */
-function FailoverCard({ document }: { readonly document: ConfigurationDocument }) {
+function FailoverCard({ document }: { readonly document: ExpandedDocument }) {
   const failover = document.failover ?? newFailover()
   const { t } = useTranslation()
   const { edit } = useEditing()

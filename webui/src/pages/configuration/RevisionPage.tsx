@@ -4,7 +4,6 @@ import { useTranslation } from 'react-i18next'
 import { Anchor, Group, NumberInput, Text } from '@mantine/core'
 import { IconRestore } from '@tabler/icons-react'
 import { useSearchParams } from 'wouter'
-import { expandSites } from '../../draft/model/expansion.ts'
 import type { ConfigView } from '../../../../node/api/contract/types.ts'
 import { useConfig, useDiff, useRevision } from '../../api/queries.ts'
 import { RoleButton } from '../../display/Allowed.tsx'
@@ -22,6 +21,7 @@ import { Fact } from '../../display/Text.tsx'
 import { Segments } from '../../display/Segments.tsx'
 import { useIsGrantedAuthor } from '../../api/grants.ts'
 import { useMay } from '../../api/session.ts'
+import { revisionOf } from '../../draft/model/revisions.ts'
 
 export function RevisionPage({ revision }: { readonly revision: number }) {
   const { t } = useTranslation()
@@ -160,8 +160,8 @@ function RevisionFacts({ view, watchResult }: { readonly view: ConfigView; reado
       <Fact label={t('revision.contents')}>
         {t('revision.counts', {
           vips: view.document.vips.length,
-          listeners: expandSites(view.document).listeners.length,
-          pools: expandSites(view.document).pools.length,
+          listeners: revisionOf(view.document).expanded.listeners.length,
+          pools: revisionOf(view.document).expanded.pools.length,
         })}
       </Fact>
       <Fact label={t('revision.hash')} className="h-mono" title={view.hash}>

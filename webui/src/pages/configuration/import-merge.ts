@@ -1,7 +1,7 @@
 /** Adds the objects of an imported virtual server to the draft: all of them or none. Pure. */
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 import { sameValue } from '../../draft/model/difference.ts'
 import { reuseVips } from './import-vips.ts'
+import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 
 const lists = ['vips', 'pools', 'listeners', 'accessLists', 'maps', 'scripts', 'sites'] as const
 

@@ -3,7 +3,7 @@ import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { ActionIcon, Group, Stack, Text, Textarea, Tooltip } from '@mantine/core'
 import { IconTrash } from '@tabler/icons-react'
-import type { ConfigurationDocument, DownloadedList } from '../../../../node/api/contract/types.ts'
+import type { ConfigurationDocument, DownloadedList, ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import { actionOfList, readAccessList, type Action } from '../../../../node/config/access-list-file.ts'
 import { useGet } from '../../api/queries.ts'
 import { AddButton, RowButton } from '../../display/Allowed.tsx'
@@ -28,7 +28,7 @@ const maxUsersShown = 8
 const abridged = (users: string[]): string[] =>
   users.length > maxUsersShown ? [...users.slice(0, maxUsersShown), `+${users.length - maxUsersShown}`] : users
 
-export function AccessLists({ document }: { readonly document: ConfigurationDocument }) {
+export function AccessLists({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation()
   const { edit, editStored, mayEdit } = useEditing()
   const lists = document.accessLists ?? []

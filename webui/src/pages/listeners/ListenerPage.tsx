@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Group, Text } from '@mantine/core'
 import { IconAdjustments, IconArrowDown, IconArrowUp } from '@tabler/icons-react'
-import type { ConfigurationDocument, Listener, Route } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Listener, Route } from '../../../../node/api/contract/types.ts'
 import { useOverviewPart } from '../../api/queries.ts'
 import { AddButton } from '../../display/Allowed.tsx'
 import { DataTable, type Column } from '../../display/DataTable.tsx'
@@ -315,7 +315,7 @@ function AddressAndProtocol({
   pointer,
   set,
   document,
-}: ListenerPart & { readonly document: ConfigurationDocument }) {
+}: ListenerPart & { readonly document: ExpandedDocument }) {
   const { t } = useTranslation()
   const text = useFeatureText()
   const filterTitles = new Map(filterForms().map(({ name, texts }) => [name, text(`${texts}.title`)]))
@@ -434,7 +434,7 @@ interface RouteRow {
 /** The columns that edit a route's name, hosts, paths and pool. */
 function useRouteColumns(
   { listener, pointer }: Pick<ListenerPart, 'listener' | 'pointer'>,
-  document: ConfigurationDocument,
+  document: ExpandedDocument,
   rows: readonly RouteRow[],
   change: (at: number, field: keyof Route, value: Route[keyof Route]) => void,
 ): Column<RouteRow>[] {
@@ -532,7 +532,7 @@ function useRouteColumns(
   ]
 }
 
-function Routes({ listener, pointer, set, document }: ListenerPart & { readonly document: ConfigurationDocument }) {
+function Routes({ listener, pointer, set, document }: ListenerPart & { readonly document: ExpandedDocument }) {
   const { t } = useTranslation()
   const { mayEdit, problems } = useEditing()
   const problemOf = useProblem()

@@ -1,6 +1,6 @@
 /** The fields that say where a listener listens: on a VIP, on an address, or on several of them. */
 import { useTranslation } from 'react-i18next'
-import type { ConfigurationDocument, Listener } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Listener } from '../../../../node/api/contract/types.ts'
 import { ownAddressesOf, vipNamesOf, withPlaces } from '../../../../node/config/values/listener-address.ts'
 import { bindFields } from '../../draft/bind.ts'
 import { ChoiceField, ListField, namesOf, TextField } from '../../draft/Fields.tsx'
@@ -26,7 +26,7 @@ export function ListenerPlaces({
   pointer,
   set,
   document,
-}: ListenerPart & { readonly document: ConfigurationDocument }) {
+}: ListenerPart & { readonly document: ExpandedDocument }) {
   const { t } = useTranslation()
   const { vip, address, forward = 'proxy' } = listener
   const hasLists = (vip ?? address) === undefined && (listener.vips ?? listener.addresses) !== undefined

@@ -2,7 +2,7 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { useLocation } from 'wouter'
-import type { ConfigurationDocument, Listener } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Listener } from '../../../../node/api/contract/types.ts'
 import { useOverviewPart } from '../../api/queries.ts'
 import { AddButton } from '../../display/Allowed.tsx'
 import { byName, DataTable, type Column } from '../../display/DataTable.tsx'
@@ -27,7 +27,7 @@ import { ManagerMark } from '../../draft/ManagerMark.tsx'
 import { addressesOf, placeNamesOf, vipNamesOf } from '../../../../node/config/values/listener-address.ts'
 
 /** A new listener is on the first VIP and a free port. It has no pool: a guess could publish the wrong service. */
-function proposedListener(name: string, document: ConfigurationDocument): Listener {
+function proposedListener(name: string, document: ExpandedDocument): Listener {
   const vip = document.vips[0]?.name
   const listener = { ...newListener(name), ...(vip === undefined ? { address: '' } : { vip }) }
   return { ...listener, port: proposedPort(document, listener, 'http') }

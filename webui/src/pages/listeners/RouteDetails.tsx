@@ -4,7 +4,7 @@ import type { TFunction } from 'i18next'
 import { useTranslation } from 'react-i18next'
 import { ActionIcon, Box, Text, Title } from '@mantine/core'
 import { IconPlus } from '@tabler/icons-react'
-import type { ConfigurationDocument, Listener, Route } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Listener, Route } from '../../../../node/api/contract/types.ts'
 import { useEditing } from '../../draft/document.tsx'
 import { bindListener, bindFields, given } from '../../draft/bind.ts'
 import {
@@ -50,7 +50,7 @@ const newRetries: Retries = withDefaults('/listeners/[]/routes/[]/retries')
 interface Part {
   readonly route: Route
   readonly pointer: string
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   /** `field`: what changes, as a pointer below the route. */
   readonly onChange: (field: string, route: Route) => void
 }

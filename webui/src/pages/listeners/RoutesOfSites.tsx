@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Group, Text } from '@mantine/core'
 import { IconAdjustments } from '@tabler/icons-react'
-import type { ConfigurationDocument, Route } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Route } from '../../../../node/api/contract/types.ts'
 import { BlockedContext } from '../../display/Allowed.tsx'
 import { actionsColumn, DataTable, type Column } from '../../display/DataTable.tsx'
 import { IconButton } from '../../display/IconButton.tsx'
@@ -27,7 +27,7 @@ import { useConditionColumn } from './rules/condition-column.tsx'
 export const routeSearchText = ({ route }: { readonly route: Route }): string =>
   [route.name, route.description, ...route.hosts, ...route.paths, ...poolsOfRoute(route)].join(' ')
 
-export function RoutesOfSites(props: ListenerPart & { readonly document: ConfigurationDocument }) {
+export function RoutesOfSites(props: ListenerPart & { readonly document: ExpandedDocument }) {
   const { listener, pointer, set, document } = props
   const { t } = useTranslation()
   const editing = useEditing()

@@ -4,7 +4,7 @@ import { useTranslation } from 'react-i18next'
 import { Button, Group } from '@mantine/core'
 import { IconFocus2, IconSearch, IconX } from '@tabler/icons-react'
 import { Link, useLocation, useSearch } from 'wouter'
-import type { ConfigurationDocument, PoolView } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, PoolView } from '../../../../node/api/contract/types.ts'
 import { useOverview } from '../../api/queries.ts'
 import { DataTable, type Column } from '../../display/DataTable.tsx'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
@@ -39,7 +39,7 @@ export function Topology() {
   )
 }
 
-function Loaded({ document }: { readonly document: ConfigurationDocument }) {
+function Loaded({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation()
   const [, navigate] = useLocation()
   const query = new URLSearchParams(useSearch())

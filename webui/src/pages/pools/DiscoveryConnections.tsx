@@ -2,7 +2,7 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Group, Stack, Title } from '@mantine/core'
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import { useCertificates } from '../../api/queries.ts'
 import { AddButton, RowButton } from '../../display/Allowed.tsx'
 import { FieldGrid } from '../../display/Panel.tsx'
@@ -19,7 +19,7 @@ import { useFeatureText } from '../../features/installed.ts'
 import { registries } from './PoolSources.tsx'
 import '../../words/discovery.ts'
 
-export function DiscoveryConnections({ document }: { readonly document: ConfigurationDocument }) {
+export function DiscoveryConnections({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('discovery')
   return (
     <FoldingPanel
@@ -36,7 +36,7 @@ export function DiscoveryConnections({ document }: { readonly document: Configur
   )
 }
 
-function Connections({ document }: { readonly document: ConfigurationDocument }) {
+function Connections({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('discovery')
   const { edit } = useEditing()
   const [{ type, title }, setAdded] = useState(registries()[0]!)

@@ -1,7 +1,13 @@
 /** Members by DNS name: the resolver settings, the state of a name, and the members that it expands to. */
 import { useTranslation } from 'react-i18next'
 import { SimpleGrid, Text } from '@mantine/core'
-import type { ConfigurationDocument, DiscoveryView, MemberView, PoolView } from '../../../../node/api/contract/types.ts'
+import type {
+  ConfigurationDocument,
+  DiscoveryView,
+  ExpandedDocument,
+  MemberView,
+  PoolView,
+} from '../../../../node/api/contract/types.ts'
 import { Panel } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { useEditing } from '../../draft/document.tsx'
@@ -25,7 +31,7 @@ function resolverOf(text: string): Dns['resolvers'][number] {
   return { address, port: Number(port) }
 }
 
-export function DnsSettings({ document }: { readonly document: ConfigurationDocument }) {
+export function DnsSettings({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation()
   const { edit } = useEditing()
   const dns = document.dns ?? defaults

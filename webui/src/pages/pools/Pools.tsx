@@ -2,7 +2,7 @@
 import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { useLocation } from 'wouter'
-import type { ConfigurationDocument, Pool } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument, Pool } from '../../../../node/api/contract/types.ts'
 import { useOverview } from '../../api/queries.ts'
 import { AddButton } from '../../display/Allowed.tsx'
 import { byName, DataTable, ExpandButton, type Column } from '../../display/DataTable.tsx'
@@ -173,7 +173,7 @@ function PoolUsers({
 }: {
   readonly pool: Pool
   readonly listeners: readonly string[]
-  readonly edited: ConfigurationDocument | undefined
+  readonly edited: ExpandedDocument | undefined
 }) {
   const { t } = useTranslation()
   const text = useFeatureText()

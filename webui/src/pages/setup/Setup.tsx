@@ -6,7 +6,7 @@ import { useEffect, useRef, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Stepper } from '@mantine/core'
 import { useLocation, useSearch } from 'wouter'
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { ExpandedDocument } from '../../../../node/api/contract/types.ts'
 import { PageHead } from '../../display/Panel.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { ReadOnlyNote, WithDocument } from '../../draft/ObjectPage.tsx'
@@ -30,7 +30,7 @@ await addWords('setup', {
 })
 
 /** Preselects an existing VIP, which is most likely the intended one. */
-function newPlan(document: ConfigurationDocument): Plan {
+function newPlan(document: ExpandedDocument): Plan {
   return {
     step: 'cluster',
     name: freeServiceName(document),
@@ -44,7 +44,7 @@ export function Setup() {
   return <WithDocument title={t('title')}>{(document) => <Steps document={document} />}</WithDocument>
 }
 
-function Steps({ document }: { readonly document: ConfigurationDocument }) {
+function Steps({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('setup')
   const { current } = useEditing()
   const [, navigate] = useLocation()

@@ -4,7 +4,7 @@ import { parseHostPort } from '../../../../../consensus/transport/address.ts'
 import { abuseMessages } from '../../messages/en.ts'
 import type { Message } from '../../../../../messages/message.ts'
 import { hasHttp3 } from '../../../../config/rules/http3.ts'
-import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../../config/schema/document.ts'
 import { listenersUsing, usesOf } from '../../../../config/schema/filter-settings.ts'
 import { kindOf, readAddress } from '../../../../config/values/address.ts'
 import { neverBannedOf } from '../../plan.ts'
@@ -34,7 +34,7 @@ export function clusterEndpointsOf(endpoints: readonly string[]): ClusterEndpoin
   return { addresses: [...new Set(addresses)], ports: parsed.map(({ port }) => port) }
 }
 
-export function banListenersOf(document: ConfigurationDocument, cluster: ClusterEndpoints): BanListener[] {
+export function banListenersOf(document: EffectiveDocument, cluster: ClusterEndpoints): BanListener[] {
   return listenersUsing(document, usesOf(document, 'ban')).map((listener) => {
     const { name, port, portEnd = port } = listener
     const addresses = addressesOf(listener, document)
@@ -52,8 +52,8 @@ export function banListenersOf(document: ConfigurationDocument, cluster: Cluster
 
 /** The old and the new name of each of the listeners `names` that `after` has under another name. */
 export function renamedListeners(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  before: EffectiveDocument,
+  after: EffectiveDocument,
   names: readonly string[],
 ): [from: string, to: string][] {
   const gone = new Set(names).difference(new Set(after.listeners.map(({ name }) => name)))

@@ -1,7 +1,7 @@
 /** Owns a node's bans: takes them from workers, operators and peers, and passes them to workers and the kernel. */
 import { abuseMessages } from '../../messages/en.ts'
 import { coded } from '../../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../../config/schema/document.ts'
 import { addressBytes, contains, readNetwork } from '../../../../config/values/cidr.ts'
 import type { Page } from '../../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../../traffic/proxy/control/channels.ts'
@@ -45,7 +45,7 @@ export class BanService implements Service {
   readonly #created: Record<BanReason, number> = { requests: 0, errors: 0, manual: 0 }
   #dropped = 0
   #logLines = 0
-  #document: ConfigurationDocument | undefined
+  #document: EffectiveDocument | undefined
   /** The endpoints of the cluster's members that `#listeners` was made with. */
   #endpoints = ''
   #listeners: readonly BanListener[] = []
@@ -68,7 +68,7 @@ export class BanService implements Service {
     context.peers.listen(statusTopic, () => this.#ownStatus())
   }
 
-  configure(document: ConfigurationDocument): void {
+  configure(document: EffectiveDocument): void {
     if (this.#isStopped) return
     const [before, former] = [this.#document, this.listeners]
     this.#document = document

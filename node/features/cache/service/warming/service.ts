@@ -1,5 +1,5 @@
 /** Cache warming: tells the other nodes what this one serves, and has a worker fetch what they serve most often. */
-import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
+import type { EffectiveDocument } from '../../../../config/schema/document.ts'
 import type { Page } from '../../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../../traffic/proxy/control/channels.ts'
 import type { Service, ServiceContext } from '../../../../services/context.ts'
@@ -36,7 +36,7 @@ export class CacheWarmingService implements Service {
     context.peers.listen('cache-warming-status', () => this.status())
   }
 
-  configure({ cacheStore }: ConfigurationDocument): void {
+  configure({ cacheStore }: EffectiveDocument): void {
     const wasOn = this.#maxObjects > 0
     this.#maxObjects = cacheStore?.warmObjects ?? 0
     this.#requestsPerSecond = cacheStore?.warmRequestsPerSecond ?? defaultWarmRequestsPerSecond

@@ -1,6 +1,7 @@
 import test from 'ava'
 import { annotated, backends, documentOf, ingress } from '../plan/testing/plans.ts'
 import { checkObjects } from './check.ts'
+import { revisionOf } from '../../../../config/testing/revisions.ts'
 
 async function notesFor(ingressClassName: string): Promise<string> {
   const metadata = { name: 'shop', namespace: 'default', uid: '1', creationTimestamp: '2026-01-01T00:00:00Z' }
@@ -40,7 +41,11 @@ test('bug: an Ingress that loses a global guard of ingress-nginx is not reported
     const source = { notes: [], list: async (kind) => lists[kind] ?? [], get: async () => undefined }
     const accessLists = [{ name: 'office', prefixes: ['10.0.0.0/8'] }]
     const document = documentOf({ profile: 'ingress-nginx', policy }, { accessLists })
-    const target = { document, connection: 'prod', settings: document.discovery!.kubernetes[0]!.controller! }
+    const target = {
+      active: revisionOf(document),
+      connection: 'prod',
+      settings: document.discovery!.kubernetes[0]!.controller!,
+    }
     const { result, reasons } = (await checkObjects(source, undefined, target)).objects[0]!
     return [result, ...reasons].join(': ')
   }

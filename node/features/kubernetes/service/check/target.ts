@@ -3,8 +3,9 @@ import { isIP } from 'node:net'
 import { validateDocument } from '../../../../config/validate.ts'
 import type { ApiObject } from '../model/objects.ts'
 import type { PlanInput } from '../model/plan.ts'
+import { Revision } from '../../../../config/revision/revision.ts'
 
-export type Target = Pick<PlanInput, 'document' | 'connection' | 'settings'>
+export type Target = Pick<PlanInput, 'active' | 'connection' | 'settings'>
 
 interface AddressRequests {
   readonly loadBalancerIP?: string
@@ -39,7 +40,7 @@ export function defaultTarget(objects: readonly ApiObject[]): Target {
   const poolNames = new Set(annotations.flatMap(([key, value]) => (key.endsWith('/address-pool') ? value.trim() : [])))
   const namedPools = [...poolNames].map((name) => ({ name, addresses: addressPool }))
   return {
-    document,
+    active: new Revision(document),
     connection,
     settings: { ...document.discovery!.kubernetes[0]!.controller!, addressPool, namedPools },
   }

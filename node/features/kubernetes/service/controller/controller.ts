@@ -8,7 +8,6 @@ import { certificateNamesOf } from '../../../../config/schema/certificate-names.
 import type { KubernetesController } from '../../schema.ts'
 import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
 import { same } from '../../../../config/values/same.ts'
-import { expandSites } from '../../../../config/expansion/expand.ts'
 import { inSlices } from '../../../../base/slices/slices.ts'
 import { sizeProblem } from '../../../../state/certificates.ts'
 import { controllerActorName } from '../../../../state/revisions/controller-changes.ts'
@@ -33,10 +32,11 @@ import { submitChange, type ChangeResult } from '../../../../changes/submit.ts'
 import { rebasePlan } from './rebase.ts'
 import { checkChange } from '../../../../changes/plan.ts'
 import type { ClusterContext } from '../../../../changes/context.ts'
+import type { Revision } from '../../../../config/revision/revision.ts'
 
 /** What controllers need from the node. */
 export interface Host extends ClusterContext {
-  logEffects(connection: string, before: ConfigurationDocument, after: ConfigurationDocument): Promise<void>
+  logEffects(connection: string, before: Revision, after: Revision): Promise<void>
 }
 
 /** The longest wait for the pods of a new pool. All other changes wait too. */
@@ -95,7 +95,7 @@ export class Controller {
   /** `unlisted`: the lists are incomplete. `again`: the state changed meanwhile. Rejects if the cluster refuses. */
   async reconcile(settings: KubernetesController, sealer: Sealer): Promise<readonly Outcome[] | 'unlisted' | 'again'> {
     const [host, connection, watches] = [this.#host, this.#connection, this.#watches]
-    const { document, membership, level } = host.state()
+    const { active, document, membership, level } = host.state()
     const gateways = ownerOf(connection, 'Gateway', '')
     watches.gatewayApi.isServing = document.vips.some(({ managedBy }) => managedBy?.startsWith(gateways))
     if (!watches.isSynced) return 'unlisted'
@@ -118,7 +118,7 @@ export class Controller {
       ...objects,
       cache: this.#cache,
       level,
-      document,
+      active,
       connection,
       settings,
       secrets,
@@ -151,7 +151,7 @@ export class Controller {
     }
     if (this.#isStopped || isSecretRejected || !same(host.state().document.discovery, document.discovery))
       return 'again'
-    if (!same(plan.document, document) && !(await this.#change(document, plan.document))) return 'again'
+    if (!same(plan.document, document) && !(await this.#change(active, plan.document))) return 'again'
     await turn()
     const released = releasedOutcomes(input, plan.outcomes)
     void this.#publisher.publish(
@@ -161,30 +161,31 @@ export class Controller {
     return plan.outcomes
   }
 
-  /** Applies a plan for `document`, new pools first. False: a conflicting change came first, or the controller stopped. */
-  async #change(document: ConfigurationDocument, planned: ConfigurationDocument): Promise<boolean> {
+  /** Applies a plan for `active`, new pools first. False: a conflicting change came first, or the controller stopped. */
+  async #change(active: Revision, planned: ConfigurationDocument): Promise<boolean> {
+    const document = active.stored
     const { level } = this.#host.state()
-    const staging = await inSlices(stagePools(document, planned, this.#connection, level))
+    const staging = await inSlices(stagePools(active, planned, this.#connection, level))
     if (staging.document !== undefined && !(await this.#apply(document, staging.document))) return false
     const deadlineMs = performance.now() + discoveryWaitMs
     const isDiscovered = (): boolean => staging.keys.every((key) => this.#host.state().discovery.has(key))
     while (!this.#isStopped && !isDiscovered() && performance.now() < deadlineMs) await sleep(10)
     if (!(await this.#apply(staging.document ?? document, planned))) return false
-    await this.#host.logEffects(this.#connection, expandSites(document), expandSites(planned))
+    await this.#host.logEffects(this.#connection, active, active.next(planned))
     return true
   }
 
   /** `planned` is `base` with the controller's objects replaced. */
   async #apply(base: ConfigurationDocument, planned: ConfigurationDocument): Promise<boolean> {
-    const { document: current, revision } = this.#host.state()
-    const document = same(current, base)
+    const { active: current, revision } = this.#host.state()
+    const document = same(current.stored, base)
       ? planned
       : await inSlices(rebasePlan(this.#connection, base, planned, current))
     if (this.#isStopped || document === undefined) return false
     const principal = { controller: this.#connection }
     const checked = checkChange(this.#host, { principal, source: 'controller', document, revision })
     if ('denial' in checked) throw new MessageError(kubernetesMessages.notApplied({ cause: checked.denial.skipped }))
-    if (!('document' in checked)) return false
+    if (!('next' in checked)) return false
     const result = await submitChange(this.#host, checked, {
       kind: 'config-apply',
       actor: controllerActor(this.#host),

@@ -5,6 +5,7 @@ import type { ConfigurationDocument } from '../../../../config/schema/document.t
 import { validateDocument } from '../../../../config/validate.ts'
 import { testContext } from '../../../../services/testing/context.ts'
 import { logHardEffects } from './effects.ts'
+import { revisionOf } from '../../../../config/testing/revisions.ts'
 
 function documentOf(address: string, certificate: string, hosts: string[], pool: string): ConfigurationDocument {
   const routes = [{ name: 'site', hosts, pool }]
@@ -22,8 +23,8 @@ function documentOf(address: string, certificate: string, hosts: string[], pool:
 test('a lost certificate, a pool that is down and a misplaced VIP are logged, but not a new host without TLS', async (t) => {
   const lines: string[] = []
   await logHardEffects(
-    documentOf('2001:db8:64::1', 'shop', ['shop.test'], 'up'),
-    documentOf('2001:db8:64::2', 'blog', ['shop.test', 'plain.test'], 'down'),
+    revisionOf(documentOf('2001:db8:64::1', 'shop', ['shop.test'], 'up')),
+    revisionOf(documentOf('2001:db8:64::2', 'blog', ['shop.test', 'plain.test'], 'down')),
     {
       pools: [{ name: 'down', members: [{ name: 'a', health: 'down' }] }],
       validNames: (name) => [`${name}.test`],

@@ -8,7 +8,7 @@ import { trafficShifts } from '../../../../changes/effects/traffic-shifts.ts'
 import { uncoveredHosts, type ValidNames } from '../../../../changes/effects/uncovered-hosts.ts'
 import type { VipPlacement } from '../../../../changes/effects/vip-placement.ts'
 import { exposureHazards } from '../../../../changes/exposure/effects.ts'
-import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
+import type { Revision } from '../../../../config/revision/revision.ts'
 
 interface Surroundings {
   readonly pools: readonly LivePool[]
@@ -22,10 +22,11 @@ const neverHadCertificate = reviewMessages.noCertificate({ listener: '', host: '
 
 /** Shadowed routes are left out: the controller orders its routes itself, and reports their conflicts. */
 export async function logHardEffects(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
+  active: Revision,
+  next: Revision,
   { pools, validNames, placement, warn }: Surroundings,
 ): Promise<void> {
+  const [before, after] = [active.effective, next.effective]
   const log = (hazards: readonly Hazard[]): void => {
     for (const { message } of hazards) if (message.code !== neverHadCertificate) warn(message.text)
   }
@@ -35,5 +36,5 @@ export async function logHardEffects(
   log(await inSlices(uncoveredHosts(before, after, changes, validNames)))
   const shifts = await inSlices(trafficShifts(before, after, changes))
   log(await inSlices(downPools(before, after, shifts, pools)))
-  log((await inSlices(exposureHazards(before, after, [], warn))).filter(({ isHard }) => isHard))
+  log((await inSlices(exposureHazards(active, next, [], warn))).filter(({ isHard }) => isHard))
 }

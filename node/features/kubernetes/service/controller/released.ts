@@ -5,13 +5,13 @@ import { isIngressOfClass, keyOf, publishedAddresses } from '../model/objects.ts
 import type { Outcome, PlanInput } from '../model/plan.ts'
 import { releasedStatus } from './status-patch.ts'
 
-type Input = Pick<PlanInput, 'document' | 'connection' | 'settings' | 'ingresses' | 'gatewayApi'>
+type Input = Pick<PlanInput, 'active' | 'connection' | 'settings' | 'ingresses' | 'gatewayApi'>
 
 /** The outcomes that clear those statuses. */
 export function releasedOutcomes(input: Input, outcomes: readonly Outcome[]): Outcome[] {
-  const { document, connection, settings, ingresses, gatewayApi } = input
+  const { active, connection, settings, ingresses, gatewayApi } = input
   const unserved = { state: 'refused', addresses: [], reasons: [] } as const
-  const address = document.vips.find(({ managedBy }) => managedBy === ownerOf(connection, 'Ingress'))?.address
+  const address = active.stored.vips.find(({ managedBy }) => managedBy === ownerOf(connection, 'Ingress'))?.address
   const released = ingresses
     .filter((one) => !isIngressOfClass(one, settings.class) && same(publishedAddresses(one), [address]))
     .map((object): Outcome => ({ ...unserved, kind: 'Ingress', object }))

@@ -66,7 +66,8 @@ export function gatewayClaims(input: PlanInput, poolFamilies: ReadonlySet<4 | 6>
 }
 
 export function checkGateway(object: Gateway, context: GatewayContext): CheckedGateway {
-  const { connection, document } = context.input
+  const { connection, active } = context.input
+  const document = active.stored
   const { spec } = object
   const owner = ownerOf(connection, 'Gateway', keyOf(object))
   const refusal = refusalOf(object, context.input)

@@ -66,7 +66,9 @@ const isExposedBy = (route: AttachedRoute, other: AttachedRoute): boolean =>
 
 /** Compares what objects want with what they have in the current document. */
 function* rankers({
-  input: { document },
+  input: {
+    active: { stored: document },
+  },
 }: Translation): Steps<{ ofGateway(gateway: CheckedGateway): number; ofRoute(route: AttachedRoute): number }> {
   const listeners = Map.groupBy(document.listeners, ({ managedBy }) => managedBy)
   const pools = Map.groupBy(document.pools, ({ managedBy }) => managedBy)

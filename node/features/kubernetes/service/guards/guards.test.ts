@@ -9,6 +9,7 @@ import type { Plan } from '../model/plan.ts'
 import { annotated, backends, documentOf, ingress, plan, responses, summary } from '../plan/testing/plans.ts'
 import { explainRoute } from '../../../../traffic/proxy/control/explain.ts'
 import { authorize } from '../../../../changes/authorization/authorize.ts'
+import { revisionOf } from '../../../../config/testing/revisions.ts'
 
 type Values = Record<string, string>
 
@@ -84,11 +85,11 @@ test('Basic users come from an htpasswd file or a map, and their provider is rea
   t.deepEqual(document.authProviders!.basic[0]!.users, [{ name: 'kim', passwordHash: hash, groups: [] }])
   t.regex(summary(result)[1]!, /partial .*entry 3 .*DES/)
   t.deepEqual(withoutManaged(document), documentOf())
-  t.like(keepManaged(documentOf(), document), { ok: true, document })
-  t.is(authorize({ role: 'operator' }, document, documentOf()), undefined)
+  t.like(keepManaged(documentOf(), revisionOf(document)), { ok: true, document })
+  t.is(authorize({ role: 'operator' }, revisionOf(document), revisionOf(documentOf())), undefined)
   const mapped = await planWith({ ...basic('shop/map'), 'auth-secret-type': 'auth-map' })
   t.like(mapped.document.authProviders!.basic[0]!.users, [{ name: 'lee', passwordHash: hash }])
-  t.like(protectManaged(mapped.document, document), { problems: [{ field: '/authProviders/basic/0' }] })
+  t.like(protectManaged(mapped.document, revisionOf(document)), { problems: [{ field: '/authProviders/basic/0' }] })
 })
 
 test('auth-url reaches only the namespace and what the operator allows', async (t) => {
@@ -99,7 +100,7 @@ test('auth-url reaches only the namespace and what the operator allows', async (
       settings,
       ingress('shop/login', 3, ['a.test /oauth2 Prefix web']),
     )
-    t.true(protectManaged(document, document).ok)
+    t.true(protectManaged(document, revisionOf(document)).ok)
     const pool = document.pools.find(({ name }) => name === document.authProviders?.forward[0]?.pool)
     return pool?.discover?.[0]?.namespace ?? pool?.members[0]?.address
   }
@@ -168,7 +169,7 @@ test('bug: a pattern for file types does not open a guarded path of the same Ser
     const listener = planned.document.listeners[0]!
     return targets.map((target) => {
       const request = { method: 'GET', host: 'a.test', target, headers: [], source: '198.51.100.1' }
-      const { route } = explainRoute(planned.document, listener, request)
+      const { route } = explainRoute(revisionOf(planned.document), listener, request)
       const { auth } = listener.routes.find(({ name }) => name === route)!
       return auth === undefined ? responses(planned, `a.test${target}`)[0]! : 'login'
     })

@@ -18,9 +18,9 @@ import { planTlsHosts } from './tls-hosts.ts'
 import { profileFields } from '../../headers.ts'
 
 /** The listeners in the current document that all Ingresses share. The first one has the routes of all forms. */
-export function ingressListeners({ document, connection }: PlanInput): ConfigurationDocument['listeners'] {
+export function ingressListeners({ active, connection }: PlanInput): ConfigurationDocument['listeners'] {
   const shared = ownerOf(connection, 'Ingress')
-  return document.listeners.filter(({ managedBy }) => managedBy === shared)
+  return active.stored.listeners.filter(({ managedBy }) => managedBy === shared)
 }
 
 /** A shared listener that exists stays, because the other program may run on this leader only. */

@@ -3,6 +3,7 @@ import { explainRoute } from '../../../../traffic/proxy/control/explain.ts'
 import type { Ingress } from '../model/objects.ts'
 import type { Plan } from '../model/plan.ts'
 import { annotated, backends, documentOf, ingress, plan, summary } from '../plan/testing/plans.ts'
+import { revisionOf } from '../../../../config/testing/revisions.ts'
 
 type Values = Record<string, string>
 const tls = { tls: [{ hosts: ['a.example'], secretName: 'tls' }] }
@@ -21,7 +22,7 @@ function send({ document }: Plan, text: string, values: Values = {}): string {
   const listener = document.listeners.find(({ port }) => port === (url.protocol === 'http:' ? 80 : 443))!
   const headers = Object.entries(values).map(([name, value]) => ({ name, value }))
   const question = { method: 'GET', host: url.host, target: url.pathname + url.search, headers, source: '10.0.0.1' }
-  const { pools, status, location, target } = explainRoute(document, listener, question)
+  const { pools, status, location, target } = explainRoute(revisionOf(document), listener, question)
   const serviceOf = (pool: string) => document.pools.find(({ name }) => name === pool)!.discover![0]!.service
   const shares = pools.map(({ pool, weight }) => serviceOf(pool) + (pools.length > 1 ? `:${weight}` : ''))
   return (pools.length === 0 ? `${status} ${location}` : `${shares.join()} ${target}`).trim()

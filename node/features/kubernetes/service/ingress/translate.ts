@@ -41,10 +41,11 @@ const memo = new Memo<Served>()
 
 /** What the translations of all Ingresses share. */
 export function ingressTranslation(translation: Translation): IngressTranslation {
-  const { document, connection, settings, ingresses } = translation.input
+  const { active, connection, settings, ingresses } = translation.input
   const shared = ownerOf(connection, 'Ingress')
   const ingressAddress =
-    translation.addressesOf(shared).addresses[0] ?? document.vips.find(({ managedBy }) => managedBy === shared)?.address
+    translation.addressesOf(shared).addresses[0] ??
+    active.stored.vips.find(({ managedBy }) => managedBy === shared)?.address
   const own = ingresses.filter((one) => isIngressOfClass(one, settings.class))
   const sharing = sharingOf(settings)
   return {

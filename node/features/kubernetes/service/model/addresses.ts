@@ -2,7 +2,7 @@
 import { kubernetesMessages } from '../../messages/en.ts'
 import { kubernetesPolicyMessages } from '../../messages/policy-en.ts'
 import type { Message } from '../../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
+import type { ExpandedDocument } from '../../../../config/schema/document.ts'
 import { familyOf, readAddress } from '../../../../config/values/address.ts'
 import { addressesOf, isInRange, readAddressRange, type AddressRange } from '../../../../config/values/address-range.ts'
 import { portKey } from './ports.ts'
@@ -26,7 +26,7 @@ export interface AddressClaim {
 export type Assignment = { readonly address: string } | { readonly reason: Message }
 
 export interface AddressSpace {
-  readonly document: ConfigurationDocument
+  readonly document: ExpandedDocument
   readonly addressPool: readonly string[]
   /** The ranges of all named pools. */
   readonly namedRanges?: readonly string[]
@@ -54,7 +54,7 @@ class Usage {
   readonly addressesByOwner = new Map<string, Set<string>>()
   readonly #portOwners = new Map<string, string>()
 
-  constructor({ vips, listeners }: ConfigurationDocument) {
+  constructor({ vips, listeners }: ExpandedDocument) {
     const addresses = new Map(vips.map(({ name, address }) => [name, address]))
     for (const { address, managedBy = '' } of vips) this.add(address, managedBy)
     for (const listener of listeners) {

@@ -6,6 +6,7 @@ import type { KubernetesController } from '../../schema.ts'
 import type { Credentials } from './credentials.ts'
 import type { GatewayKind, Kind } from './names.ts'
 import type { ApiObject, Ingress, KubernetesNode, Secret, Service } from './objects.ts'
+import type { Revision } from '../../../../config/revision/revision.ts'
 
 export interface SecretState {
   /** Whether the certificate store has a version of it, or is about to. */
@@ -18,7 +19,7 @@ export interface SecretState {
 }
 
 export interface PlanInput {
-  readonly document: ConfigurationDocument
+  readonly active: Revision
   readonly connection: string
   readonly settings: KubernetesController
   readonly services: readonly Service[]

@@ -2,7 +2,6 @@
 import { causeOf } from '../../../../../messages/message.ts'
 import { readAddressRange } from '../../../../config/values/address-range.ts'
 import { familyOf } from '../../../../config/values/address.ts'
-import { expandSites } from '../../../../config/expansion/expand.ts'
 import { gatewayClaims } from '../gateway/gateways.ts'
 import { assignAddresses, canonicalAddress, type AddressClaim } from '../model/addresses.ts'
 import type { Allocation, Candidate } from '../model/candidate.ts'
@@ -13,7 +12,7 @@ import { claimsOf } from '../services/service.ts'
 
 /** Assigns addresses to the Services, the Gateways and the VIP of the Ingresses, and looks the result up by owner. */
 export function allocate(input: PlanInput, candidates: readonly Candidate[]): (owner: string) => Allocation {
-  const { document, connection, settings, nodes, ownAddresses } = input
+  const { active, connection, settings, nodes, ownAddresses } = input
   const { addressPool, ingressAddress } = settings
   const families = new Set(addressPool.flatMap((text) => readAddressRange(text)?.family ?? []))
   const shared = ownerOf(connection, 'Ingress')
@@ -34,7 +33,7 @@ export function allocate(input: PlanInput, candidates: readonly Candidate[]): (o
   }
   claims.push(...gatewayClaims(input, families))
   const assignments = assignAddresses(claims, {
-    document: expandSites(document),
+    document: active.expanded,
     addressPool,
     namedRanges: (settings.namedPools ?? []).flatMap(({ addresses }) => addresses),
     reserved: [...ownAddresses, ...nodes.flatMap(({ status }) => status?.addresses ?? []).map((one) => one.address)],

@@ -4,7 +4,7 @@ import { coded, type Message } from '../../../../../messages/message.ts'
 import { connectionOfOwner, managedObjects, withManaged } from '../../../../config/change/managed.ts'
 import { newerFields } from '../../../../config/levels.ts'
 import { checkSteps, type ValidationResult } from '../../../../config/validate.ts'
-import { expandSites } from '../../../../config/expansion/expand.ts'
+import { asDeclared } from '../../../../config/expansion/expand.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
 import type { GatewayPlan } from '../gateway/plan.ts'
 import { gatewaysWithoutForgedIdentity } from '../guards/identity.ts'
@@ -29,7 +29,8 @@ export function* assemble(
   candidates: readonly Candidate[],
   gateways: GatewayPlan,
 ): Steps<Assembly> {
-  const { document, connection } = input
+  const { active, connection } = input
+  const document = active.stored
   const ingresses = candidates.filter(({ kind }) => kind === 'Ingress')
   const { shared, identities, conflictsOf } = yield* assembleIngresses(input, ingresses)
   const parts = [
@@ -43,10 +44,11 @@ export function* assemble(
     withPolicy(gatewaysWithoutForgedIdentity(yield* gateways.assemble(candidates), identities), input.settings.policy),
   ]
   yield
-  let result = yield* checkSteps(withManaged(document, parts), document)
+  let result = yield* checkSteps(withManaged(document, parts), active)
   // Of two listeners with one port, the later is at fault. That must be the new one, not the implicit one of a site.
   if (!result.ok && result.problems.some(({ field }) => field.startsWith('/sites/'))) {
-    const declared = yield* checkSteps(withManaged(expandSites(document), parts), expandSites(document))
+    const flat = active.next(asDeclared(active.expanded))
+    const declared = yield* checkSteps(withManaged(flat.stored, parts), flat)
     if (!declared.ok) result = declared
   }
   // A plan above the cluster's level would be refused as a whole, and no object would be applied during an upgrade.

@@ -10,7 +10,7 @@ import type { PlanInput } from '../model/plan.ts'
 export function lastGoodForms(
   input: PlanInput,
 ): (kind: Kind, object: Service | Ingress, owner: string) => Form | undefined {
-  const { document } = input
+  const document = input.active.stored
   const byOwner = <T extends { readonly managedBy?: string }>(list: readonly T[] = []): ((owner: string) => T[]) => {
     const groups = Map.groupBy(list, ({ managedBy }) => managedBy)
     return (owner) => groups.get(owner) ?? []

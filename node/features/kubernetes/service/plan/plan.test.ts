@@ -1,12 +1,12 @@
 import test from 'ava'
 import { isManagedCertificate } from '../../../../config/change/managed.ts'
-import { expandSites } from '../../../../config/expansion/expand.ts'
 import { certificateName } from '../model/names.ts'
 import type { Ingress, KubernetesNode } from '../model/objects.ts'
 import type { Plan } from '../model/plan.ts'
 import { statusOf } from '../controller/status.ts'
 import { backend, backends, documentOf, ingress, plan, planIngresses } from './testing/plans.ts'
 import { responses, routesOf, service, summary } from './testing/plans.ts'
+import { expandedOf } from '../../../../config/testing/revisions.ts'
 
 test('a Service gets a VIP, listeners, pools and an access list, and a second plan changes nothing', async (t) => {
   const dns = service('shop/dns', 1, {
@@ -259,5 +259,5 @@ test('a site without `listen` stays on all addresses, and keeps port 80 as a dec
   const declared = await plan({ document: documentOf({}, { listeners, pools }), services })
   t.deepEqual(summary(result), summary(declared))
   t.is(result.outcomes[1]!.state, 'served')
-  t.like(expandSites(result.document).listeners.at(-1), { name: 'http', address: '0.0.0.0' })
+  t.like(expandedOf(result.document).listeners.at(-1), { name: 'http', address: '0.0.0.0' })
 })

@@ -34,7 +34,7 @@ export function* planDocument(input: PlanInput): Steps<Plan> {
   const context = {
     ...input,
     ingressAddress,
-    serves: yield* servedScopes(routes, input.document.pools, input.ingresses),
+    serves: yield* servedScopes(routes, input.active.stored.pools, input.ingresses),
   }
   const admitted = new Set<Candidate>()
   const assembleWith = (group: readonly Candidate[]): Steps<Assembly> => {

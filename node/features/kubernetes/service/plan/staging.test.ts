@@ -4,11 +4,12 @@ import { inSlices } from '../../../../base/slices/slices.ts'
 import { commandLevel } from '../../../../state/level.ts'
 import { stagePools } from './staging.ts'
 import { backends, documentOf, ingress, plan, responses } from './testing/plans.ts'
+import { revisionOf } from '../../../../config/testing/revisions.ts'
 
 const planTo = (service: string, document: ConfigurationDocument) =>
   plan({ document, services: backends, ingresses: [ingress('shop/site', 1, [`a.example / Prefix ${service}`])] })
 const stage = (current: ConfigurationDocument, planned: ConfigurationDocument) =>
-  inSlices(stagePools(current, planned, 'prod', commandLevel))
+  inSlices(stagePools(revisionOf(current), planned, 'prod', commandLevel))
 const nothing = { document: undefined, keys: [] }
 
 test('bug: the pool of a new backend is added before the path moves to it', async (t) => {

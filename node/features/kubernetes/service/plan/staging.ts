@@ -10,6 +10,7 @@ import type { ConfigurationDocument } from '../../../../config/schema/document.t
 import { checkSteps } from '../../../../config/validate.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
 import { ownerOf } from '../model/names.ts'
+import type { Revision } from '../../../../config/revision/revision.ts'
 
 export interface Staging {
   /** The current document plus the new pools. Undefined: it has them already, or has no room for them. */
@@ -18,13 +19,14 @@ export interface Staging {
   readonly keys: readonly string[]
 }
 
-/** What must precede the change from `current` to `planned`. @param level the cluster's command level */
+/** What must precede the change from `active` to `planned`. @param level the cluster's command level */
 export function* stagePools(
-  current: ConfigurationDocument,
+  active: Revision,
   planned: ConfigurationDocument,
   connection: string,
   level: number,
 ): Steps<Staging> {
+  const current = active.stored
   const owners = [ownerOf(connection, 'Ingress'), ownerOf(connection, 'Gateway')]
   const [before, after] = [current, planned].map(({ listeners, authProviders }) => {
     const authPools =
@@ -44,6 +46,6 @@ export function* stagePools(
   const pools = incoming.filter(({ name }) => !present.has(name))
   if (pools.length === 0) return { document: undefined, keys }
   yield
-  const result = yield* checkSteps(withManaged(current, [managedObjects(current, () => true), { pools }]), current)
+  const result = yield* checkSteps(withManaged(current, [managedObjects(current, () => true), { pools }]), active)
   return result.ok && newerFields(result.document, level).length === 0 ? { document: result.document, keys } : nothing
 }

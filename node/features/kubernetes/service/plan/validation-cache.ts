@@ -9,7 +9,8 @@ import { reasonOf, type Translation } from '../model/candidate.ts'
 import type { PlanInput } from '../model/plan.ts'
 
 /** `Translation.validated` for one plan. The cache keeps only the results that this plan uses. */
-export function cachedValidation({ document: { discovery }, cache = {} }: PlanInput): Translation['validated'] {
+export function cachedValidation({ active, cache = {} }: PlanInput): Translation['validated'] {
+  const { discovery } = active.stored
   const previous = same(cache.discovery, discovery) ? cache.results : undefined
   const results = new Map<string, ValidationResult>()
   Object.assign(cache, { discovery, results })

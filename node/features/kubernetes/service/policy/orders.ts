@@ -18,7 +18,8 @@ export interface Orders {
  * @param hosts host to namespace, oldest first
  */
 export function* planOrders(input: PlanInput, hosts: ReadonlyMap<string, string>): Steps<Orders> {
-  const { document, connection, settings } = input
+  const { active, connection, settings } = input
+  const document = active.stored
   const [certificates, refusals] = [new Map<string, Draft>(), new Map<string, Message>()]
   if (settings.acme === undefined || document.acme === undefined) return { certificates, refusals }
   // A named account stays valid when the operator adds a second one.

@@ -4,6 +4,7 @@ import { submissionErrors } from '../../../../config/submission/submission.ts'
 import { gateway, planOf, route as gatewayRoute } from '../gateway/testing/objects.ts'
 import { annotated, backends, documentOf, ingress, plan, service, summary } from '../plan/testing/plans.ts'
 import { policyWarnings, withPolicy } from './listeners.ts'
+import { revisionOf } from '../../../../config/testing/revisions.ts'
 
 const acme = { accounts: [{ name: 'ca', directory: 'https://127.0.0.1:14000/dir', agreeToTerms: true }] }
 const accessLists = [{ name: 'office', prefixes: ['10.0.0.0/8'] }]
@@ -16,7 +17,9 @@ const ordered = ({ document }): string[] => document.acme.certificates.flatMap((
 
 test('settings that would fail only once an object needs them are refused on submission', (t) => {
   const fieldsOf = (controller: object): string[] =>
-    submissionErrors(documentOf(controller, { acme, accessLists })).map(({ field }) => field.split('/controller/')[1])
+    submissionErrors(revisionOf(documentOf(controller, { acme, accessLists }))).map(
+      ({ field }) => field.split('/controller/')[1],
+    )
   t.deepEqual(fieldsOf({ policy: { allow: ['office'], waf: {} }, acme: { domains: ['example.com'] } }), [])
   const cases = {
     'policy/deny/0': { policy: { deny: ['unknown'] } },
@@ -124,7 +127,7 @@ test('certificates are ordered only for allowed hosts that the namespace serves 
   // A user's file leaves the orders out, and applying it keeps them.
   const written = withoutManaged(result.document)
   t.deepEqual(written.acme.certificates, [])
-  t.deepEqual(protectManaged(written, result.document).document, result.document)
+  t.deepEqual(protectManaged(written, revisionOf(result.document)).document, result.document)
   t.deepEqual(ordered(await planFor(result.document, [])), [])
 })
 
@@ -179,7 +182,7 @@ test('`allow` leaves out exempt Services, and all Services until the upgrade is 
   t.deepEqual(await restricted({ exemptServices: ['shop/*'] }), ['blog/db'])
   t.deepEqual(await restricted({ exemptServices: ['*'] }), [])
   t.deepEqual(await restricted({}, { level: 11 }), [])
-  t.like(submissionErrors(documentOf({ policy: { exemptServices: ['shop/db', 'db'] } })), [
+  t.like(submissionErrors(revisionOf(documentOf({ policy: { exemptServices: ['shop/db', 'db'] } }))), [
     { field: '/discovery/kubernetes/0/controller/policy/exemptServices/1' },
   ])
 })

@@ -12,13 +12,13 @@ import { Hint } from '../../../../../webui/src/display/Text.tsx'
 import { useAction } from '../../../../../webui/src/display/use-action.ts'
 import { rebaseDraft } from '../../../../../webui/src/draft/rebase-draft.ts'
 import { localize, localizeAll } from '../../../../../webui/src/words/localize.ts'
-import { expandSites } from '../../../../config/expansion/expand.ts'
 import { listenersOf } from '../../../../config/sites/reach.ts'
 import { settingsQuery } from '../data/queries.ts'
 import type { ApplyResult, ConfigView } from '../../../../api/contract/types.ts'
 import type { EditPreview, SiteSettings } from '../../api-schemas.ts'
 import { describeProblem } from '../../../../../webui/src/words/field-names.ts'
 import { problemText, type NodeProblem } from '../../../../../webui/src/words/problems.ts'
+import { revisionOf } from '../../../../../webui/src/draft/model/revisions.ts'
 
 export interface SiteProps {
   readonly host: string
@@ -44,7 +44,7 @@ function send({ method, path, query, ...options }: ChangeRequest, more = {}): Pr
 async function loadNewSettings(): Promise<void> {
   const { document, revision } = queries.getQueryData<ConfigView>(['config'])!
   const host = queries.getQueryCache().find({ queryKey: ['site-settings'], exact: false, type: 'active' })?.queryKey[1]
-  if (typeof host === 'string' && listenersOf(expandSites(document), host).length > 0)
+  if (typeof host === 'string' && listenersOf(revisionOf(document).expanded, host).length > 0)
     await queries.prefetchQuery(settingsQuery(host, revision))
 }
 

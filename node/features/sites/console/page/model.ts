@@ -1,11 +1,11 @@
 /** The routes of a site in a document, and the features that they use. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../../../../api/contract/types.ts'
-import { expansionOf } from '../../../../config/expansion/expand.ts'
 import { originOf } from '../../../../config/expansion/origins.ts'
 import { coveringRoutes, listenersOf, reachedRoutes } from '../../../../config/sites/reach.ts'
 import { isOn, settingsOf, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
 import { partsOf, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
 import type { SiteTraffic } from '../../api-schemas.ts'
+import { revisionOf } from '../../../../../webui/src/draft/model/revisions.ts'
 
 export interface SiteRoute {
   readonly listener: Listener
@@ -19,7 +19,7 @@ export interface SiteRoute {
 
 /** The routes that list the host, or that its requests reach. @param host in lower case */
 export function routesOf(stored: ConfigurationDocument, host: string): SiteRoute[] {
-  const expansion = expansionOf(stored)
+  const { expansion } = revisionOf(stored)
   return listenersOf(expansion.document, host).flatMap((listener) => {
     const reached = reachedRoutes(listener, host)
     return coveringRoutes(listener, host)

@@ -1,6 +1,5 @@
 /** Which entry of `sites` a site's page edits, and how an edit is stored. Pure. */
-import type { ConfigurationDocument } from '../../../../api/contract/types.ts'
-import { expandSites } from '../../../../config/expansion/expand.ts'
+import type { AnyDocument, ConfigurationDocument, ExpandedDocument } from '../../../../api/contract/types.ts'
 import { siteNames } from '../../../../config/sites/reach.ts'
 import { routeHostCovers } from '../../../../config/values/host-patterns.ts'
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
@@ -15,11 +14,7 @@ const specificity = ({ hosts }: SitePolicy, host: string): number =>
   Math.max(...hosts.filter((one) => routeHostCovers(one.toLowerCase(), host)).map((one) => one.replace('*', '').length))
 
 /** The entries that apply to the host on a listener of `routes` (without routes: on any), the least specific first. */
-export const policiesOf = (
-  { sites = [] }: ConfigurationDocument,
-  host: string,
-  routes: readonly SiteRoute[],
-): SitePolicy[] =>
+export const policiesOf = ({ sites = [] }: AnyDocument, host: string, routes: readonly SiteRoute[]): SitePolicy[] =>
   sites
     .filter(
       (site) =>
@@ -68,7 +63,7 @@ export function withEntry(
 }
 
 /** The entries that the list of sites does not lead to, because no route lists one of their hosts. */
-export function unroutedPolicies(stored: ConfigurationDocument): SitePolicy[] {
-  const routed = new Set(siteNames(expandSites(stored)))
-  return stored.sites?.filter(({ hosts }) => !hosts.some((host) => routed.has(host.toLowerCase()))) ?? []
+export function unroutedPolicies(document: ExpandedDocument): SitePolicy[] {
+  const routed = new Set(siteNames(document))
+  return document.sites?.filter(({ hosts }) => !hosts.some((host) => routed.has(host.toLowerCase()))) ?? []
 }

@@ -9,6 +9,7 @@ import { compileRules } from './compile.ts'
 import { exclusionActions, exclusionFor, targetOf } from './exclusions.ts'
 import { readReport } from './report.ts'
 import { readUpload } from './source.ts'
+import { revisionOf } from '../../../../config/testing/revisions.ts'
 
 const appliesTo = (path: string, sent: string): boolean => pathMatcher({ path })(sent)
 const options = {
@@ -137,8 +138,8 @@ test('bug: an exclusion path with a wildcard is refused', (t) => {
     listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes, waf }],
   })
   if (!stored.ok) return t.fail('a stored document must stay valid')
-  t.like(submissionErrors(stored.document), [{ field: '/listeners/0/waf/exclusions/0/path' }])
-  t.deepEqual(submissionErrors(stored.document, stored.document), [])
+  t.like(submissionErrors(revisionOf(stored.document)), [{ field: '/listeners/0/waf/exclusions/0/path' }])
+  t.deepEqual(submissionErrors(revisionOf(stored.document), revisionOf(stored.document)), [])
 })
 
 test('a report is found by its marker, whatever else the log line says', (t) => {

@@ -1,7 +1,7 @@
 /** The settings of edge filters that apply to all listeners. */
 import { useTranslation } from 'react-i18next'
 import { Stack } from '@mantine/core'
-import type { ConfigurationDocument } from '../../../../../node/api/contract/types.ts'
+import type { ExpandedDocument } from '../../../../../node/api/contract/types.ts'
 import { useEditing } from '../../../draft/document.tsx'
 import { FoldingPanel } from '../../../draft/Fold.tsx'
 import { settingsOf } from '../../../draft/model/filters.ts'
@@ -9,7 +9,7 @@ import { withOptional } from '../../../draft/model/operations.ts'
 import { slotContents, useFeatureText } from '../../../features/installed.ts'
 import { OptionalObject } from './SettingsForm.tsx'
 
-export function SharedFilterSettings({ document }: { readonly document: ConfigurationDocument }) {
+export function SharedFilterSettings({ document }: { readonly document: ExpandedDocument }) {
   const { t } = useTranslation('filterForms')
   const { edit } = useEditing()
   const text = useFeatureText()

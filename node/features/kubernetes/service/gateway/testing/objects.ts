@@ -5,6 +5,7 @@ import type { Plan, PlanInput } from '../../model/plan.ts'
 import { backends, metadataOf, plan } from '../../plan/testing/plans.ts'
 import type { Condition } from '../conditions.ts'
 import { gatewayGroup } from '../objects.ts'
+import { revisionOf } from '../../../../../config/testing/revisions.ts'
 
 type Manifest = ApiObject & { readonly kind: string }
 
@@ -63,7 +64,7 @@ export function faultsOf({ outcomes }: Plan, name: string): string[] {
 /** Where the first listener sends each host: the Service as `namespace/name`, or the status (0 at layer 4). */
 export function targetsOf({ document }: Plan, ...hosts: readonly string[]): string[] {
   return hosts.map((host) => {
-    const { pools, status } = explainRoute(document, document.listeners[0]!, {
+    const { pools, status } = explainRoute(revisionOf(document), document.listeners[0]!, {
       method: 'GET',
       host,
       target: '/',

@@ -8,6 +8,7 @@ import { commandLevel } from '../../../../../state/level.ts'
 import type { Ingress, IngressBackend, Service } from '../../model/objects.ts'
 import type { Plan, PlanInput } from '../../model/plan.ts'
 import { planDocument } from '../plan.ts'
+import { revisionOf } from '../../../../../config/testing/revisions.ts'
 
 export function documentOf(controller: object = {}, rest: object = {}): ConfigurationDocument {
   const settings = { addressPool: ['192.0.2.10-192.0.2.19'], ...controller }
@@ -17,10 +18,22 @@ export function documentOf(controller: object = {}, rest: object = {}): Configur
   return result.document
 }
 
-export function plan({ document = documentOf(), ...input }: Partial<PlanInput>): Promise<Plan> {
+export function plan({
+  document = documentOf(),
+  ...input
+}: Partial<PlanInput> & { readonly document?: ConfigurationDocument }): Promise<Plan> {
   const settings = document.discovery!.kubernetes[0]!.controller!
   const empty = { services: [], ingresses: [], nodes: [], secrets: new Map(), ownAddresses: [] }
-  return inSlices(planDocument({ document, connection: 'prod', settings, level: commandLevel, ...empty, ...input }))
+  return inSlices(
+    planDocument({
+      active: revisionOf(document),
+      connection: 'prod',
+      settings,
+      level: commandLevel,
+      ...empty,
+      ...input,
+    }),
+  )
 }
 
 /** A lower `day` is older. */
@@ -76,7 +89,7 @@ export function responses({ document }: Plan, ...urls: readonly string[]): strin
     const listener = document.listeners[0]!
     const routes = listener.routes.filter(({ hosts }) => hosts.length === 0 || hosts.includes(host))
     const question = { method: 'GET', host, target, headers: [], source: '198.51.100.1' }
-    const { route, status, pools } = explainRoute(document, { ...listener, routes }, question)
+    const { route, status, pools } = explainRoute(revisionOf(document), { ...listener, routes }, question)
     const pool = pools.length === 0 ? undefined : routes.find(({ name }) => name === route)?.pool
     const source = document.pools.find(({ name }) => name === pool)?.discover?.[0]
     return source === undefined ? String(status) : `${source.namespace}/${source.service}`

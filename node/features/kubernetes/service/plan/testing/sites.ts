@@ -4,6 +4,7 @@ import { explainRoute } from '../../../../../traffic/proxy/control/explain.ts'
 import type { Ingress, Secret } from '../../model/objects.ts'
 import type { Plan } from '../../model/plan.ts'
 import { backends, documentOf, plan } from './plans.ts'
+import { revisionOf } from '../../../../../config/testing/revisions.ts'
 
 export const tls = { tls: [{ hosts: ['a.test'], secretName: 'tls' }] }
 export const basic = { 'auth-type': 'basic', 'auth-secret': 'guard' }
@@ -23,7 +24,7 @@ export function planSite(controller: object, ingresses: readonly Ingress[], befo
 export function routeFor({ document }: Plan, text: string, method = 'GET'): Route {
   const { protocol, host, pathname, search } = new URL(text, 'http://a.test')
   const listener = document.listeners.find((one) => `${one.protocol}:` === protocol)!
-  const { route } = explainRoute(document, listener, {
+  const { route } = explainRoute(revisionOf(document), listener, {
     method,
     host,
     target: pathname + search,
