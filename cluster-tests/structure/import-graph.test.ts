@@ -113,6 +113,11 @@ const rules = [
     allowsTypes: true,
   },
   {
+    name: 'only the revision makes the effective form of a document',
+    from: { path: '.', pathNot: '^node/config/revision/' },
+    to: { path: '^node/config/revision/effective\\.ts$' },
+  },
+  {
     name: 'the product does not import its tests or labs',
     from: { path: '^(consensus|vip|node|webui|appliance-image)/', pathNot: '\\.test\\.tsx?$|/scenarios/' },
     to: { path: '^cluster-tests/|/scenarios/|/fixture/|\\.test\\.ts$', pathNot: '^webui/fixture/' },

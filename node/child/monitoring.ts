@@ -26,7 +26,7 @@ import type { ClusterPlane } from './cluster-plane.ts'
 import { oldestPeer } from '../state/level.ts'
 import type { Parts } from './parts.ts'
 import { runsPreviousRelease } from './old-level.ts'
-import { type Service, servicesOf } from './placement/services.ts'
+import { servicesOf } from './placement/services.ts'
 import { ProbeResults } from './probe-results.ts'
 import type { Reconciler } from './reconciler.ts'
 import { reportValidMs, startupGraceMs } from './reports.ts'
@@ -58,7 +58,6 @@ export class Monitoring {
   readonly #rates = new Rates()
   readonly #views = new PoolViews(this.#rates)
   /** The services of a document, numbered when the status first needs them. */
-  #services: { readonly document: OverviewInput['document']; readonly all: readonly Service[] } | undefined
   #clocks: ReadonlyMap<string, number> = new Map()
   /** CPU time of the process at the last sample. */
   #cpu = { microseconds: 0, atMs: 0 }
@@ -152,7 +151,7 @@ export class Monitoring {
       document: input.document,
       measured: input.heart,
       isPassive: this.#options.replica.state.isPassive,
-      services: { all: () => this.#servicesOf(input.document), failedShare },
+      services: { all: () => servicesOf(input.document).all, failedShare },
       outdated: below(replica.state.level),
       refused: below(oldestPeer.commandLevel),
       isUpgradeUnfinished:
@@ -174,11 +173,6 @@ export class Monitoring {
     this.state = assessment.overview.state
     this.findings = assessment.overview
     return assessment
-  }
-
-  #servicesOf(document: OverviewInput['document']): readonly Service[] {
-    if (this.#services?.document !== document) this.#services = { document, all: servicesOf(document).all }
-    return this.#services.all
   }
 
   #overviewInput(history: boolean): OverviewInput {

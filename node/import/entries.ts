@@ -16,8 +16,11 @@ export function withEntries(routed: ConfigurationDocument, draft: Draft, offer: 
   const own = new Set(routed.listeners.map(({ name }) => name))
   const elsewhere = present.filter(({ listeners }) => !listeners.every((name) => own.has(name)))
   const kept = new Set([...except, ...elsewhere.flatMap(({ hosts }) => hosts)])
-  const names = siteNames(routed).filter((name) => !aliasesOf(routed, name).some((one) => kept.has(one)))
-  const { document } = atOnce(convertSites(new Revision(routed), names, certificateChoiceOf(draft)))
+  const revision = new Revision(routed)
+  const names = siteNames(revision.expanded).filter(
+    (name) => !aliasesOf(revision.expanded, name).some((one) => kept.has(one)),
+  )
+  const { document } = atOnce(convertSites(revision, names, certificateChoiceOf(draft)))
   return withNamedListeners(document) ?? routed
 }
 

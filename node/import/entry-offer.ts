@@ -23,5 +23,6 @@ export function entryOfferFor(document: ConfigurationDocument | undefined): Entr
     hosts: site.entry.hosts,
     listeners: homes.map(({ listener }) => listener.name),
   }))
-  return { except: [...siteNames(document), ...policies.flatMap(({ hosts }) => hosts)], present }
+  const inRoutes = siteNames(new Revision({ ...document, sites: policies }).expanded)
+  return { except: [...inRoutes, ...policies.flatMap(({ hosts }) => hosts)], present }
 }

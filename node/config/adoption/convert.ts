@@ -126,7 +126,7 @@ function* candidatesOf(
   const seen = new Set(
     stored.sites?.filter(hasRouting).flatMap(({ hosts, redirectFrom = [] }) => [...hosts, ...redirectFrom]),
   )
-  const listed = new Set(siteNames({ listeners: document.listeners }))
+  const listed = new Set(siteNames(document))
   const candidates: Candidate[] = []
   for (const first of names) {
     if (seen.has(first)) continue

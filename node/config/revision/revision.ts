@@ -9,7 +9,10 @@ export class Revision {
   readonly stored: ConfigurationDocument
   /** Shared by all revisions that descend from one, so that a draft is expanded once on its way to the commit. */
   #relatives = new WeakMap<ConfigurationDocument, Revision>()
-  /** The predecessor's expansion, until this one is made. Holding the predecessor would keep all of history in memory. */
+  /**
+   * What an expansion starts from, where that is not this revision's own: the predecessor's until this one is made, or
+   * the original's in a variant. Holding the predecessor itself would keep all of history in memory.
+   */
   #base: Expansion | undefined
   #expansion: Expansion | undefined
   #effective: EffectiveDocument | undefined
@@ -40,7 +43,7 @@ export class Revision {
   #successor(stored: ConfigurationDocument): Revision {
     const revision = new Revision(stored)
     revision.#relatives = this.#relatives
-    revision.#base = this.#expansion ?? this.#base
+    revision.#base = this.#base ?? this.#expansion
     return revision
   }
 

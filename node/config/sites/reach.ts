@@ -1,6 +1,6 @@
 /** The routes that the requests for a host can reach, including wildcard and hostless ones and the default pool. Pure. */
 import { matchesHost } from '../overlap/overlap.ts'
-import type { ExpandedDocument, Listener, Route } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Route, Sections } from '../schema/document.ts'
 import { isServing } from '../schema/maintenance.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { isWildcard } from '../values/address.ts'
@@ -12,7 +12,7 @@ import { placeNamesOf } from '../values/listener-address.ts'
 import { regexOf } from '../values/regex.ts'
 
 export type HttpListener = Listener & { readonly protocol: 'http' | 'https' }
-type Listeners = Pick<ExpandedDocument, 'listeners' | 'sites'>
+type Listeners = Sections<ExpandedDocument, 'listeners' | 'sites'>
 
 export const isHttp = (listener: Listener): listener is HttpListener =>
   listener.protocol === 'http' || listener.protocol === 'https'

@@ -7,7 +7,7 @@ import { clusterMessages } from '../../../messages/en/cluster.ts'
 import type { Message } from '../../../messages/message.ts'
 import { diffDocuments } from '../../config/change/diff.ts'
 import { withFilledDefaults } from '../../config/format/replaced-groups.ts'
-import { loadSteps, readStored } from '../../config/load.ts'
+import { readStored } from '../../config/load.ts'
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
@@ -75,12 +75,13 @@ export class Configuration {
   *load(): Steps {
     let failure: Message | undefined
     for (const { revision } of this.#parts.revisions.toReversed()) {
-      const result = yield* loadSteps(this.#parts.history.text(revision)!, this.active)
-      if (result.ok) this.#loaded = { revision, active: this.active.next(result.document) }
+      const result = yield* readStored(this.#parts.history.text(revision)!)
+      if (result.ok) this.#loaded = { revision, active: new Revision(result.document) }
       if (result.ok) break
       failure ??= clusterMessages.notLoaded({ revision, problem: firstProblem(result) })
     }
     this.#loaded = { ...this.#loaded, failure }
+    yield* this.active.expand()
   }
 
   // Reading the configuration and its revisions

@@ -74,7 +74,7 @@ export function changeEntries(
   const isSpare = (entry: SiteEntry): boolean =>
     Object.keys(without(entry, 'formerPools')).length === 2 &&
     namesOf(entry).some((host) => entry.name.startsWith(nameLike(host))) &&
-    same(aliasesOf({ listeners: draft.document.listeners }, draft.host).toSorted(), namesOf(entry).sort())
+    same(aliasesOf({ ...draft.document, sites: [] }, draft.host).toSorted(), namesOf(entry).sort())
   for (const entry of entries) {
     const next = change(entry)
     if (!same(next, entry)) draft.replaceEntry(entry, !hasRouting(next) && isSpare(next) ? undefined : next)
