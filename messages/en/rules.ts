@@ -97,9 +97,12 @@ export const rulesMessages = defineMessages('rules', {
   // NAT forwarding.
   natTls: 'the kernel does not terminate TLS',
   natProxyProtocol: 'the kernel does not read PROXY headers',
-  natRateLimit: 'only `maxConnectionsPerSource` can limit clients',
+  natRateLimit: 'the kernel does not limit the rate of clients',
   natAccessLog: 'the proxy does not see these connections',
   natUdpResponses: 'responses are not counted; use `udpTimeout`',
+  natSourceAddresses: 'the kernel does not choose among source addresses',
+  poolFieldUnused:
+    'has no effect, because the listeners of pool {{pool}} are {{traffic}}; it applies to {{users}}. Leave it out',
   natPoolTls: 'the client connects directly to the member',
   natSendProxyProtocol: 'the kernel does not send PROXY headers',
   natPersistence: 'use `balance: hash` to keep a client address on one member',

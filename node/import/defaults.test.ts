@@ -1,6 +1,6 @@
 /** What files leave unsaid, proxies in front, and routing by the first bytes of a connection. */
 import test from 'ava'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { Pool, type ConfigurationDocument } from '../config/schema/document.ts'
 import { validateDocument } from '../config/validate.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
 import { FakeProxy } from '../traffic/proxy/testing/fake-transport.ts'
@@ -31,6 +31,13 @@ test('without timeouts, slow responses and idle tunnels are not cut, and `log 12
     pool: { serverIdleTimeout: '576h' },
     listener: { tunnelTimeout: '576h' },
     document: { syslog: undefined },
+  })
+})
+
+test('`timeout server` of a TCP backend limits idle connections, and leaves no pool field without effect', (t) => {
+  t.like(imported('listen db\nmode tcp\nbind :5432\ntimeout server 5m\nserver a 192.0.2.1:5432'), {
+    pool: { serverIdleTimeout: Pool.properties.serverIdleTimeout.default },
+    listener: { tunnelTimeout: '5m' },
   })
 })
 

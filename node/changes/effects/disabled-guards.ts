@@ -72,7 +72,7 @@ function* inheritedGuardCheck(listener: Listener): Steps<(route: Route) => boole
   const enabled = new RouteSequence<Route>(listener.normalizePath)
   yield* mapSteps(listener.routes.filter(isEnabled), (route) => enabled.add(route))
   return (route) =>
-    partsOfRoute(route).some((part) => {
+    [...partsOfRoute(route)].some((part) => {
       const successor = enabled.firstCoveringAsWritten(part)
       return successor !== undefined && !isDenyRoute(successor) && turnedOff(successor, route, listener).length > 0
     })

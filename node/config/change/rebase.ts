@@ -2,6 +2,7 @@
 import type { ConfigurationDocument } from '../schema/document.ts'
 import type { SiteEntry } from '../schema/site.ts'
 import { sameValue } from '../values/compare.ts'
+import { routeHostsCovering } from '../values/host-patterns.ts'
 import { withoutManaged } from './managed.ts'
 import { changedObjects, type ObjectChange } from './objects.ts'
 import { rebase } from './three-way.ts'
@@ -139,7 +140,4 @@ function routeOf({ path, before, after }: ObjectChange): { listener: string; hos
 }
 
 /** For `a.test`: itself, `*.test` and `*`. */
-const patternsCovering = (host: string): string[] => [
-  host,
-  ...host.split('.').map((_, at, labels) => ['*', ...labels.slice(at + 1)].join('.')),
-]
+const patternsCovering = (host: string): string[] => [...routeHostsCovering(host), '*']

@@ -102,7 +102,7 @@ export function termMatches(term: PathTerm, path: string): boolean {
   const ignoreCase = term.folding === Folding.all
   const bytes = new TextEncoder().encode(ignoreCase ? exact.folded : exact.text)
   const patterns = new Set([term.text, canonicalPathPattern(term.text, ignoreCase ? Reading.ignoreCase : 0)])
-  return patterns.values().some((pattern) => {
+  return [...patterns].some((pattern) => {
     const compiled = compilePattern(pattern, ignoreCase)
     return compiled.ok && new Regex(compiled.pattern).test(bytes, 0, bytes.length)
   })

@@ -23,10 +23,11 @@ export interface FieldMetadata {
   readonly choices?: readonly (string | number)[]
   /** Filled in when a document omits the field. */
   readonly default?: unknown
-  /** These five are annotations: see schema/base/parts.ts. A route's \`appliesTo\` has kinds of route. */
+  /** These are annotations: see schema/base/parts.ts. A route's \`appliesTo\` has kinds of route. */
   readonly implied?: unknown
   readonly unit?: 'percent' | 'bytes' | 'seconds'
   readonly appliesTo?: readonly string[]
+  readonly appliesToTraffic?: readonly string[]
   readonly secret?: true
   readonly operational?: true
   /** The field is described as a listener has it, but is stored only if it was written: see inheritance/README.md. */
@@ -45,7 +46,8 @@ function typeOf({ anyOf, const: constant, type, format, pattern }: SchemaNode): 
 function metadataOf({ path, name, schema, optional }: SchemaField): object {
   const { completeForm } = annotationsOf(schema)
   const { default: usual } = (completeForm ?? schema) as SchemaNode
-  const { implied, unit, appliesTo, appliesToRoutes, secret, secretPart, operational } = annotationsOf(schema)
+  const { implied, unit, appliesTo, appliesToRoutes, appliesToTraffic, secret, secretPart, operational } =
+    annotationsOf(schema)
   const limits = schema.pattern === durationPattern ? durationLimits[name] : undefined
   return {
     type: typeOf(schema),
@@ -57,6 +59,8 @@ function metadataOf({ path, name, schema, optional }: SchemaField): object {
     implied,
     unit,
     appliesTo: path === `/listeners/[]/routes/[]/${name}` ? appliesToRoutes : appliesTo,
+    // Sites reuse the fields of pools, but have only HTTP traffic.
+    appliesToTraffic: /^\/(pools|listeners)\//.test(path) ? appliesToTraffic : undefined,
     secret: (secret !== undefined && secretPart === undefined) || undefined,
     operational: operational && true,
     inherits: completeForm && true,

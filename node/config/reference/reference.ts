@@ -1,5 +1,7 @@
 /** The reference of the configuration document as Markdown, generated from the schema so that the two always agree. */
-import { annotationsOf } from '../schema/base/parts.ts'
+import { annotationsOf, type Annotations } from '../schema/base/parts.ts'
+import { allTraffic } from '../schema/base/traffic.ts'
+import { schemaFields } from '../schema/fields.ts'
 import { documentLimits } from '../schema/document.ts'
 import { Route } from '../schema/route.ts'
 import { validateDocument } from '../validate.ts'
@@ -83,13 +85,15 @@ export function referenceMarkdown(): string {
     '',
     ...sectionLines(),
     ...routeFieldTable(),
+    ...trafficTables(),
     ...rules(),
   ]
   return `${out.join('\n')}\n`
 }
 
+const quoted = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ')
+
 function routeFieldTable(): string[] {
-  const quoted = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ')
   const byKinds = Map.groupBy(Object.entries(Route.properties), ([, schema]) =>
     quoted(annotationsOf(schema).appliesToRoutes ?? []),
   )
@@ -101,6 +105,48 @@ function routeFieldTable(): string[] {
     '| fields | kinds of route |',
     '|---|---|',
     ...[...byKinds].map(([kinds, fields]) => `| ${quoted(fields.map(([name]) => name))} | ${kinds || 'all'} |`),
+    '',
+  ]
+}
+
+/** The fields below `owner` that have `appliesToTraffic`, with one row for those that `cellsOf` describes alike. */
+function trafficRows(owner: string, cellsOf: (annotations: Annotations) => string): string[] {
+  const fields = schemaFields().filter(
+    ({ path, schema }) => path.startsWith(owner) && annotationsOf(schema).appliesToTraffic !== undefined,
+  )
+  return [...Map.groupBy(fields, ({ schema }) => cellsOf(annotationsOf(schema)))].map(([cells, alike]) => {
+    const names = alike.map(({ path }) => path.slice(owner.length).replaceAll('/[]', '[]').replaceAll('/', '.'))
+    return `| ${quoted(names)} | ${cells} |`
+  })
+}
+
+function refusersOf({ appliesToTraffic = [], needsProxy, refusedBy = {}, forwardedValues }: Annotations): string {
+  if (forwardedValues !== undefined)
+    return `\`nat\`, \`direct\`, except the default and ${quoted(forwardedValues.map(String))}`
+  const forwarded = (['nat', 'direct'] as const).filter((kind) => needsProxy && !appliesToTraffic.includes(kind))
+  return quoted([...Object.keys(refusedBy), ...forwarded]) || '–'
+}
+
+function trafficTables(): string[] {
+  const usersOf = ({ appliesToTraffic = [] }: Annotations): string =>
+    appliesToTraffic.length === allTraffic.length ? 'all' : quoted(appliesToTraffic)
+  return [
+    '## Where a field of a pool applies',
+    '',
+    'The traffic of a pool is named by the `protocol` of its listeners, or by their `forward` if that is `nat` or `direct`.',
+    '`xds` stands for xDS clients. A field that none of a pool’s listeners uses gets a warning, and is refused if the kernel',
+    'forwards for all of them. The listeners in the last column refuse the field even if they share the pool with others.',
+    'So do all but `tcp` listeners for `rdpRoutingToken`, and those of other protocols for some kinds of `persistence` and `hash`.',
+    '',
+    '| fields | traffic | refused by |',
+    '|---|---|---|',
+    ...trafficRows('/pools/[]/', (annotations) => `${usersOf(annotations)} | ${refusersOf(annotations)}`),
+    '',
+    'Kernel forwarding also refuses these fields of the listener itself:',
+    '',
+    '| fields | refused by |',
+    '|---|---|',
+    ...trafficRows('/listeners/[]/', refusersOf),
     '',
   ]
 }

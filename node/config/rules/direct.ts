@@ -1,22 +1,11 @@
-/** Validates listeners with `forward: direct`. Each setting that the eBPF program cannot honor is refused. */
+/** Validates listeners with `forward: direct`. `field-traffic.ts` refuses the settings that need the proxy. */
 import { directMessages } from '../../../messages/en/direct.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
-import { isGiven } from '../schema/base/parts.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import { Listener, type ExpandedDocument, type Pool, type Vip } from '../schema/document.ts'
+import type { ExpandedDocument, Listener, Pool, Vip } from '../schema/document.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import { isHostName } from '../values/host-name.ts'
-import { proxyOnlyListenerFields, proxyOnlyPoolFields } from './proxy-only.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
-
-/** Listener fields that `forward: direct` cannot honor, in addition to those in `proxy-only.ts`, with the reasons. */
-const unsupported = [
-  ['rateLimit', directMessages.noClientLimits()],
-  ['maxConnections', directMessages.noClientLimits()],
-  ['maxConnectionsPerSource', directMessages.noClientLimits()],
-  ['drainTimeout', directMessages.noListenerDrain()],
-  ['geo', directMessages.noCountryRules()],
-] as const
 
 /** Whether the member uses the listener's port, which direct forwarding needs because it cannot rewrite ports. */
 export function servesPort(listener: Pick<Listener, 'port' | 'portEnd' | 'memberPort'>, memberPort: number): boolean {
@@ -44,9 +33,6 @@ export function checkDirect({ listeners, pools, vips }: ExpandedDocument, out: P
       out.add(`${field}/forward`, rulesMessages.natProtocol({ protocol: listener.protocol }))
       continue
     }
-    const given = unsupported.filter(([name]) => isGiven(Listener, listener, name))
-    for (const [name, why] of new Map([...proxyOnlyListenerFields(listener), ...given]))
-      out.add(`${field}/${name}`, directMessages.listenerField({ why }))
     const attach = listener.direct?.attach ?? 'auto'
     if (attach !== 'auto') {
       attached ??= { name: listener.name, other: attach }
@@ -65,10 +51,6 @@ export function checkDirect({ listeners, pools, vips }: ExpandedDocument, out: P
 }
 
 function checkPool(listener: Listener, pool: Pool, vip: Vip | undefined, field: string, out: ProblemList): void {
-  const unusable = proxyOnlyPoolFields(pool).filter(([name]) => name !== 'closeOnDown')
-  if (pool.discover?.some(({ maxConnections = 0 }) => maxConnections > 0) === true)
-    unusable.push(['discover.maxConnections', rulesMessages.natConnectionCounts()])
-  for (const [name, why] of unusable) out.add(field, directMessages.poolField({ pool: pool.name, field: name, why }))
   for (const { name, address, port } of pool.members) {
     const member = { member: name, pool: pool.name }
     if (!servesPort(listener, port)) out.add(field, directMessages.memberPort({ ...member, port }))

@@ -1,11 +1,9 @@
-/** Validates listeners with `forward: nat`. Each setting that kernel forwarding cannot honor is refused. */
+/** Validates listeners with `forward: nat`. `field-traffic.ts` refuses the settings that need the proxy. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
-import type { Message } from '../../../messages/message.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { isHostName } from '../values/host-name.ts'
 import type { ExpandedDocument, Pool, Vip } from '../schema/document.ts'
-import { proxyOnlyListenerFields, proxyOnlyPoolFields } from './proxy-only.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
 
 /** The most members in a NAT pool, which bounds the kernel's weighted lookup table. */
@@ -19,8 +17,6 @@ export function checkForwarding({ listeners, pools, vips }: ExpandedDocument, ou
       out.add(`${field}/forward`, rulesMessages.natProtocol({ protocol: listener.protocol }))
       continue
     }
-    for (const [name, why] of proxyOnlyListenerFields(listener))
-      out.add(`${field}/${name}`, rulesMessages.natListenerField({ why }))
     const vip = vips.find(({ name }) => name === listener.vip)
     if (listener.address !== undefined) out.add(`${field}/address`, rulesMessages.natNeedsVip())
     else if (vip !== undefined) checkVip(vip, `${field}/vip`, out)
@@ -38,11 +34,6 @@ function checkVip({ name, address, mode }: Vip, field: string, out: ProblemList)
 }
 
 function checkPool(pool: Pool, vip: Vip | undefined, field: string, out: ProblemList): void {
-  const refuse = (what: string, why: Message): void => {
-    out.add(field, rulesMessages.natPoolField({ pool: pool.name, field: what, why }))
-  }
-  for (const [name, why] of proxyOnlyPoolFields(pool)) refuse(name, why)
-  if ((pool.discover ?? []).length > 0) refuse('discover', rulesMessages.natDiscover())
   if (pool.members.length > maxForwardMembers)
     out.add(
       field,

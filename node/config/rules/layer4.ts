@@ -90,7 +90,6 @@ export function checkLayer4(
 ): void {
   checkProtocolFields(listener, pools, field, out)
   checkNatHelper(listener, `${field}/natHelper`, out)
-  const pool = pools.get(listener.pool ?? '')
   const udp = listener.protocol === 'udp'
   const raw = udp || listener.protocol === 'tcp' || listener.protocol === 'tls-passthrough'
   if (listener.portEnd !== undefined) {
@@ -113,9 +112,6 @@ export function checkLayer4(
   }
   for (const [index, prefix] of (listener.trustedSources ?? []).entries())
     checkNetwork(prefix, `${field}/trustedSources/${index}`, out)
-  if (udp && pool?.sendProxyProtocol !== undefined && pool.sendProxyProtocol !== 'off') {
-    out.add(`${field}/pool`, rulesMessages.sendProxyProtocolOnUdp({ pool: pool.name }))
-  }
   if (udp && listener.udpBalance === 'datagram')
     for (const name of servingPools(listener)) checkDatagramPool(pools.get(name), `${field}/udpBalance`, out)
 }

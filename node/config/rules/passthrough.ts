@@ -39,7 +39,6 @@ export function checkPassthroughRoutes(
     if (guard !== undefined) out.add(`${at}/passthrough`, rulesMessages.passthroughBypasses({ guard }))
     if (route.hosts.length === 0) out.add(`${at}/passthrough`, rulesMessages.needsField({ field: 'hosts' }))
     const pool = pools.get(route.pool ?? '')
-    if (pool?.tls?.enabled === true) out.add(`${at}/pool`, rulesMessages.poolTlsOnPassthrough({ pool: pool.name }))
     const type = pool?.persistence?.type ?? 'none'
     if (type !== 'none' && type !== 'source')
       out.add(`${at}/pool`, rulesMessages.persistenceNeedsHttp({ pool: pool!.name, type, protocol: 'tls-passthrough' }))

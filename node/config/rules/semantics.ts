@@ -13,6 +13,7 @@ import { checkDiscovery } from './discovery.ts'
 import { checkDns } from './dns.ts'
 import { checkTransparent } from './transparent.ts'
 import { isHostName, isServiceName } from '../values/host-name.ts'
+import { checkFieldTraffic } from './field-traffic.ts'
 import { checkForwarding } from './forward.ts'
 import { checkDirect } from './direct.ts'
 import { checkGroups } from './group.ts'
@@ -69,6 +70,7 @@ export function* checkSemantics(document: ExpandedDocument, text: string, out: P
     () => checkPorts(document, out),
     checkLoops,
     checkPersistence,
+    checkFieldTraffic,
     checkForwarding,
     checkDirect,
     checkAccessLists,

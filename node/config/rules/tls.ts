@@ -19,19 +19,6 @@ export function checkListenerTls(
 ): void {
   const { tls, protocol } = listener
   checkPassthroughRoutes(listener, field, pools, out)
-  if (protocol === 'udp' || protocol === 'tls-passthrough') {
-    const refuse = (name: string | undefined, at: string): void => {
-      if (name !== undefined && pools.get(name)?.tls?.enabled === true)
-        out.add(
-          at,
-          protocol === 'udp'
-            ? rulesMessages.poolTlsOnUdp({ pool: name })
-            : rulesMessages.poolTlsOnPassthrough({ pool: name }),
-        )
-    }
-    refuse(listener.pool, `${field}/pool`)
-    for (const [index, route] of listener.routes.entries()) refuse(route.pool, `${field}/routes/${index}/pool`)
-  }
   if (protocol === 'tls-passthrough' && !hasConnectionRoutes(listener)) checkPassthrough(listener, field, out)
   if (tls === undefined) {
     if (protocol === 'https' && !awaitsSites(listener)) out.add(`${field}/tls`, rulesMessages.tlsMissing())

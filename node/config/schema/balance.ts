@@ -4,9 +4,11 @@
  * Fields added after the first release add no defaults to every document, so that stored ones stay byte-identical.
  */
 import Type, { type Static } from 'typebox'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { annotated, closed, OneOf, OptionalField, Switch, TextLine } from './base/parts.ts'
+import { allTraffic, forTraffic, listenerTraffic, proxiedTraffic } from './base/traffic.ts'
 
 const fieldOrCookiePattern = "^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,128}$"
 
@@ -56,15 +58,19 @@ const Hash = Type.Object(
         'With `on: value`: text with variables, such as `$host${query.user}`. If it is empty, the request goes to any member.',
       ),
     ),
-    balanceFactor: annotated(
-      Type.Integer({
-        minimum: 0,
-        maximum: 10000,
-        default: 0,
-        description:
-          'Bounded load: maximum active requests of a member, as a percentage of its fair share (125: 25% more). Excess requests go to the next member. It must be above 100: 110 balances better, and 200 moves fewer keys. 0: no limit.',
-      }),
-      { unit: 'percent' },
+    balanceFactor: forTraffic(
+      proxiedTraffic,
+      annotated(
+        Type.Integer({
+          minimum: 0,
+          maximum: 10000,
+          default: 0,
+          description:
+            'Bounded load: maximum active requests of a member, as a percentage of its fair share (125: 25% more). Excess requests go to the next member. It must be above 100: 110 balances better, and 200 moves fewer keys. 0: no limit.',
+        }),
+        { unit: 'percent' },
+      ),
+      { needsProxy: rulesMessages.natConnectionCounts() },
     ),
     memberKey: OptionalField(
       OneOf(['address-port', 'address'], {
@@ -83,45 +89,63 @@ const Hash = Type.Object(
 
 /** The fields of a pool beside `balance`. */
 export const poolBalanceFields = {
-  hash: Type.Optional(Hash),
-  dynamicWeights: Switch(
-    false,
-    'Reduces the effective weight of members that fail or take over 1.5 times the median latency, down to one eighth. Measured every second over five seconds, from at least eight responses; it changes by at most an eighth per second. Refused with hash, first-available and single-active.',
+  hash: forTraffic(listenerTraffic, Type.Optional(Hash), { carryOver: { with: 'balance' } }),
+  dynamicWeights: forTraffic(
+    proxiedTraffic,
+    Switch(
+      false,
+      'Reduces the effective weight of members that fail or take over 1.5 times the median latency, down to one eighth. Measured every second over five seconds, from at least eight responses; it changes by at most an eighth per second. Refused with hash, first-available and single-active.',
+    ),
+    { needsProxy: rulesMessages.natDynamicWeights(), carryOver: { with: 'balance' } },
   ),
-  minimumMembers: OptionalField(
-    Type.Integer({
-      minimum: 1,
-      maximum: 4096,
-      description:
-        'Minimum number of available members. Below it, the next `priority` group also receives traffic. For retries, see `retryOnBackup`. Left out: 1.',
-    }),
-    { implied: 1 },
+  minimumMembers: forTraffic(
+    allTraffic,
+    OptionalField(
+      Type.Integer({
+        minimum: 1,
+        maximum: 4096,
+        description:
+          'Minimum number of available members. Below it, the next `priority` group also receives traffic. For retries, see `retryOnBackup`. Left out: 1.',
+      }),
+      { implied: 1 },
+    ),
+    { carryOver: 'never' },
   ),
 }
 
 /** The fields of a member that concern its share. */
 export const memberBalanceFields = {
-  maxConnections: OptionalField(
-    Type.Integer({
-      minimum: 0,
-      maximum: 1000000,
-      description:
-        'Maximum concurrent requests (http) or connections (tcp) per node, with those that stay on another node after a pause or a hand-over. Left out or 0: no limit.',
-    }),
-    { implied: 0 },
+  maxConnections: forTraffic(
+    proxiedTraffic,
+    OptionalField(
+      Type.Integer({
+        minimum: 0,
+        maximum: 1000000,
+        description:
+          'Maximum concurrent requests (http) or connections (tcp) per node, with those that stay on another node after a pause or a hand-over. Left out or 0: no limit.',
+      }),
+      { implied: 0 },
+    ),
+    { needsProxy: rulesMessages.natConnectionCounts() },
   ),
-  priority: OptionalField(
-    Type.Integer({
-      minimum: 0,
-      maximum: 255,
-      description:
-        'Priority group, lower first: see `minimumMembers` of the pool. It also orders the backups among themselves. Left out: 0.',
-    }),
-    { implied: 0 },
+  priority: annotated(
+    OptionalField(
+      Type.Integer({
+        minimum: 0,
+        maximum: 255,
+        description:
+          'Priority group, lower first: see `minimumMembers` of the pool. It also orders the backups among themselves. Left out: 0.',
+      }),
+      { implied: 0 },
+    ),
+    { carryOver: 'never' },
   ),
-  backup: Switch(
-    false,
-    'Backup server: receives traffic while no other member is available. Sticky clients leave it when another member returns; for a standby that keeps its sessions, use `priority` instead. It also gets the retries of HTTP requests that have failed on all active members, unless the pool has `retryOnBackup: false`.',
+  backup: annotated(
+    Switch(
+      false,
+      'Backup server: receives traffic while no other member is available. Sticky clients leave it when another member returns; for a standby that keeps its sessions, use `priority` instead. It also gets the retries of HTTP requests that have failed on all active members, unless the pool has `retryOnBackup: false`.',
+    ),
+    { carryOver: 'never' },
   ),
 }
 

@@ -1,5 +1,6 @@
 /** The part of the configuration document for members from Consul, Kubernetes and self-registration. */
 import Type, { type Static } from 'typebox'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { memberBalanceFields } from './balance.ts'
 import { Override } from './dns.ts'
@@ -15,6 +16,7 @@ import {
   OptionalField,
   Weight,
 } from './base/parts.ts'
+import { forTraffic, proxiedTraffic } from './base/traffic.ts'
 import { StoreName, Text } from './base/connection.ts'
 import { ofFeatures } from './feature-fields.ts'
 
@@ -109,11 +111,15 @@ export const DiscoverySource = Type.Object(
 export type DiscoverySource = Static<typeof DiscoverySource>
 
 export const poolDiscoveryFields = {
-  discover: Type.Optional(
-    Type.Array(DiscoverySource, {
-      maxItems: 16,
-      description:
-        'Sources of further members, which change without a new revision. Not for `forward: nat`. Left out: none.',
-    }),
+  discover: forTraffic(
+    [...proxiedTraffic, 'direct', 'xds'],
+    Type.Optional(
+      Type.Array(DiscoverySource, {
+        maxItems: 16,
+        description:
+          'Sources of further members, which change without a new revision. Not for `forward: nat`. Left out: none.',
+      }),
+    ),
+    { needsProxy: rulesMessages.natDiscover(), carryOver: 'identity' },
   ),
 }

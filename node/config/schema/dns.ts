@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { maxDiscoveredNameLength } from '../values/discovered-name.ts'
-import { AdminState, closed, Duration, durationPattern, OneOf } from './base/parts.ts'
+import { annotated, AdminState, closed, Duration, durationPattern, OneOf } from './base/parts.ts'
 import { drainDeadlineFields } from './drain-deadline.ts'
 
 const domainPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$'
@@ -106,10 +106,13 @@ export const Override = Type.Object(
 )
 
 export const memberDnsFields = {
-  overrides: Type.Optional(
-    Type.Array(Override, {
-      maxItems: discoveryLimits.membersPerName,
-      description: 'With a DNS name: discovered members that are drained or disabled. Left out: none.',
-    }),
+  overrides: annotated(
+    Type.Optional(
+      Type.Array(Override, {
+        maxItems: discoveryLimits.membersPerName,
+        description: 'With a DNS name: discovered members that are drained or disabled. Left out: none.',
+      }),
+    ),
+    { carryOver: 'identity' },
   ),
 }

@@ -7,6 +7,8 @@
  * as data too: `patternText` (patterns in words) and `durationLimits`.
  */
 import Type, { type Static } from 'typebox'
+import { directMessages } from '../../../messages/en/direct.ts'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { alarmPatternText, documentAlarmFields } from './alarm.ts'
@@ -59,6 +61,7 @@ import {
   streamProtocols,
   Switch,
 } from './base/parts.ts'
+import { forTraffic, proxiedTraffic } from './base/traffic.ts'
 import { secretPatternText } from './base/secret.ts'
 import { connectionPatternText } from './base/connection.ts'
 import type { DurationLimits } from './base/feature.ts'
@@ -282,14 +285,20 @@ export const Listener = Type.Object(
       ),
       { appliesTo: streamProtocols },
     ),
-    maxConnections: Type.Integer({
-      minimum: 1,
-      maximum: 1000000,
-      default: 10000,
-      description:
-        'Maximum concurrent client connections (udp: sessions) per node; excess TCP connections wait for up to `connectionQueueTimeout`. With `forward: nat`, they are refused, and a burst can exceed it. dns: the longest idle TCP connection is closed instead.',
+    maxConnections: forTraffic(
+      [...proxiedTraffic, 'nat'],
+      Type.Integer({
+        minimum: 1,
+        maximum: 1000000,
+        default: 10000,
+        description:
+          'Maximum concurrent client connections (udp: sessions) per node; excess TCP connections wait for up to `connectionQueueTimeout`. With `forward: nat`, they are refused, and a burst can exceed it. dns: the longest idle TCP connection is closed instead.',
+      }),
+      { needsProxy: directMessages.noClientLimits() },
+    ),
+    connectionQueueTimeout: forTraffic(proxiedTraffic, connectionQueueTimeout, {
+      needsProxy: rulesMessages.natQueue(),
     }),
-    connectionQueueTimeout,
     maxHeadBytes: annotated(
       Type.Integer({
         minimum: 1024,

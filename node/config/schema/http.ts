@@ -14,6 +14,7 @@ import {
   ShortHeaderValue,
   Switch,
 } from './base/parts.ts'
+import { forTraffic, httpTraffic } from './base/traffic.ts'
 
 /** Statuses of the errors that Haechi itself responds with. */
 export const errorStatuses = [400, 401, 403, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505] as const
@@ -157,25 +158,34 @@ export const routeHttpFields = {
 }
 
 export const poolHttpFields = {
-  connectionReuse: OptionalField(
-    OneOf(['safe', 'retryable', 'always', 'never'], {
-      description:
-        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. Such a first request then gets 502 `member-closed` if the member has just closed the connection. never: none. For HTTP/2 members, only never has an effect. Connections with NTLM or Negotiate are exempt. Left out: safe.',
-    }),
-    { implied: 'safe' },
+  connectionReuse: forTraffic(
+    httpTraffic,
+    OptionalField(
+      OneOf(['safe', 'retryable', 'always', 'never'], {
+        description:
+          'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. Such a first request then gets 502 `member-closed` if the member has just closed the connection. never: none. For HTTP/2 members, only never has an effect. Connections with NTLM or Negotiate are exempt. Left out: safe.',
+      }),
+      { implied: 'safe' },
+    ),
   ),
-  retryOnBackup: OptionalField(
-    Type.Boolean({
-      description:
-        'http: whether a request that has failed on all active members is retried on later `priority` groups and `backup` members. false: it waits for an active member, as tcp connections always do; see `retryDelay`. Left out: true.',
-    }),
-    { implied: true },
+  retryOnBackup: forTraffic(
+    httpTraffic,
+    OptionalField(
+      Type.Boolean({
+        description:
+          'http: whether a request that has failed on all active members is retried on later `priority` groups and `backup` members. false: it waits for an active member, as tcp connections always do; see `retryDelay`. Left out: true.',
+      }),
+      { implied: true },
+    ),
   ),
-  abortOnClose: OptionalField(
-    Type.Boolean({
-      description:
-        'http: true aborts a request when its HTTP/1.x client closes or half-closes: in the queue, at the member, or during the response. false serves clients that half-close, and notices a close only when a write fails or a timeout passes. Even then, a close after about 0.5 s prevents retries, and drops a request that waits for a filter. Left out: false.',
-    }),
-    { implied: false },
+  abortOnClose: forTraffic(
+    [...httpTraffic, 'xds'],
+    OptionalField(
+      Type.Boolean({
+        description:
+          'http: true aborts a request when its HTTP/1.x client closes or half-closes: in the queue, at the member, or during the response. false serves clients that half-close, and notices a close only when a write fails or a timeout passes. Even then, a close after about 0.5 s prevents retries, and drops a request that waits for a filter. Left out: false.',
+      }),
+      { implied: false },
+    ),
   ),
 }

@@ -1,6 +1,7 @@
 /** The part of the configuration document about HTTP/2 and gRPC. */
 import Type from 'typebox'
 import { closed, httpProtocols, OneOf, OptionalField } from './base/parts.ts'
+import { allTraffic, forTraffic } from './base/traffic.ts'
 
 export const listenerHttp2Fields = {
   http2: OptionalField(
@@ -34,12 +35,17 @@ export const listenerHttp2Fields = {
 }
 
 export const poolHttp2Fields = {
-  protocol: OptionalField(
-    OneOf(['http1', 'http2', 'auto'], {
-      description:
-        'http: the HTTP version used to members. http2: over TLS or cleartext; required for gRPC. auto: negotiated with each member by ALPN; requires `tls`. A member that chose HTTP/1.1 is offered HTTP/2 again after a minute. Over HTTP/2, a request with more than 8 KiB of headers gets its own connection. A connection gets no new requests while it has been silent for `connectTimeout`, or after 100 cancellations plus 3 per second. Left out: http1.',
-    }),
-    { implied: 'http1' },
+  // HTTP health checks use it too, whatever the listener.
+  protocol: forTraffic(
+    allTraffic,
+    OptionalField(
+      OneOf(['http1', 'http2', 'auto'], {
+        description:
+          'http: the HTTP version used to members. http2: over TLS or cleartext; required for gRPC. auto: negotiated with each member by ALPN; requires `tls`. A member that chose HTTP/1.1 is offered HTTP/2 again after a minute. Over HTTP/2, a request with more than 8 KiB of headers gets its own connection. A connection gets no new requests while it has been silent for `connectTimeout`, or after 100 cancellations plus 3 per second. Left out: http1.',
+      }),
+      { implied: 'http1' },
+    ),
+    { carryOver: { with: 'tls' } },
   ),
 }
 

@@ -4,6 +4,8 @@
  * byte-identical.
  */
 import Type from 'typebox'
+import { directMessages } from '../../../messages/en/direct.ts'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { ProxyProtocol, TrustedSources } from './base/client-address.ts'
@@ -16,6 +18,7 @@ import {
   streamProtocols,
   Switch,
 } from './base/parts.ts'
+import { forTraffic, proxiedTraffic, streamTraffic } from './base/traffic.ts'
 import { listenerDirectFields } from './direct.ts'
 
 export const layer4PatternText: Readonly<Record<string, Message>> = {
@@ -60,7 +63,11 @@ export const listenerLayer4Fields = {
     }),
     { appliesTo: ['tcp', 'tls-passthrough', 'udp'], implied: 'member' },
   ),
-  proxyProtocol: OptionalField(ProxyProtocol, { appliesTo: streamProtocols, implied: 'off' }),
+  proxyProtocol: forTraffic(
+    proxiedTraffic,
+    OptionalField(ProxyProtocol, { appliesTo: streamProtocols, implied: 'off' }),
+    { needsProxy: rulesMessages.natProxyProtocol() },
+  ),
   trustedSources: OptionalField(TrustedSources, { appliesTo: streamProtocols }),
   transparent: Switch(
     false,
@@ -72,21 +79,29 @@ export const listenerLayer4Fields = {
     ),
     { appliesTo: ['udp'], implied: defaultUdpTimeout },
   ),
-  udpResponses: OptionalField(
-    Type.Integer({
-      minimum: 0,
-      maximum: 1000,
-      description:
-        'udp: number of responses expected per client datagram (1 for DNS). The session ends when all have arrived. Left out or 0: only `udpTimeout` ends the session.',
-    }),
-    { appliesTo: ['udp'], implied: 0 },
+  udpResponses: forTraffic(
+    proxiedTraffic,
+    OptionalField(
+      Type.Integer({
+        minimum: 0,
+        maximum: 1000,
+        description:
+          'udp: number of responses expected per client datagram (1 for DNS). The session ends when all have arrived. Left out or 0: only `udpTimeout` ends the session.',
+      }),
+      { appliesTo: ['udp'], implied: 0 },
+    ),
+    { needsProxy: rulesMessages.natUdpResponses() },
   ),
-  udpBalance: OptionalField(
-    OneOf(['session', 'datagram'], {
-      description:
-        'udp: when a member is selected. session: once per client address and port. datagram: for each datagram, as for syslog; needs a round-robin pool without persistence or connection limits. The client then has a session with each member, and a member that reports the port unreachable is skipped for 5 seconds. Left out: session.',
-    }),
-    { appliesTo: ['udp'], implied: 'session' },
+  udpBalance: forTraffic(
+    proxiedTraffic,
+    OptionalField(
+      OneOf(['session', 'datagram'], {
+        description:
+          'udp: when a member is selected. session: once per client address and port. datagram: for each datagram, as for syslog; needs a round-robin pool without persistence or connection limits. The client then has a session with each member, and a member that reports the port unreachable is skipped for 5 seconds. Left out: session.',
+      }),
+      { appliesTo: ['udp'], implied: 'session' },
+    ),
+    { needsProxy: rulesMessages.natUdpBalance() },
   ),
   natHelper: OptionalField(
     OneOf(['none', 'ftp', 'tftp'], {
@@ -95,20 +110,32 @@ export const listenerLayer4Fields = {
     }),
     { appliesTo: ['tcp', 'udp'], implied: 'none' },
   ),
-  drainTimeout: annotated(
-    optionalDuration(
-      `How long existing connections stay open after the listener is removed or moved to another address. They keep their old settings, and HTTP connections close after the current request. UDP sessions end at once if another listener takes their port. A change of ports keeps the connections. Left out: ${defaultListenerDrain}. 0s: no limit.`,
+  drainTimeout: forTraffic(
+    [...proxiedTraffic, 'nat'],
+    annotated(
+      optionalDuration(
+        `How long existing connections stay open after the listener is removed or moved to another address. They keep their old settings, and HTTP connections close after the current request. UDP sessions end at once if another listener takes their port. A change of ports keeps the connections. Left out: ${defaultListenerDrain}. 0s: no limit.`,
+      ),
+      { implied: defaultListenerDrain },
     ),
-    { implied: defaultListenerDrain },
+    { needsProxy: directMessages.noListenerDrain() },
   ),
 }
 
 export const poolLayer4Fields = {
-  sendProxyProtocol: OptionalField(
-    OneOf(['off', 'v1', 'v2', 'v2-tls'], {
-      description:
-        'Sends a PROXY protocol header with the client address on each connection to a member. Clients then do not share connections. v2-tls: version 2 with the details of the client’s TLS connection. See docs/listeners/layer4.md. Left out: off.',
-    }),
-    { implied: 'off' },
+  sendProxyProtocol: forTraffic(
+    streamTraffic,
+    OptionalField(
+      OneOf(['off', 'v1', 'v2', 'v2-tls'], {
+        description:
+          'Sends a PROXY protocol header with the client address on each connection to a member. Clients then do not share connections. v2-tls: version 2 with the details of the client’s TLS connection. See docs/listeners/layer4.md. Left out: off.',
+      }),
+      { implied: 'off' },
+    ),
+    {
+      needsProxy: rulesMessages.natSendProxyProtocol(),
+      refusedBy: { udp: rulesMessages.sendProxyProtocolOnUdp },
+      carryOver: { with: 'tls' },
+    },
   ),
 }

@@ -3,9 +3,11 @@
  * unused, so that stored documents stay the same.
  */
 import Type, { type Static } from 'typebox'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { annotated, closed, Duration, Name, OneOf, Switch } from './base/parts.ts'
+import { forTraffic, proxiedTraffic } from './base/traffic.ts'
 
 /** RFC 6265 §4.1.1 (token of RFC 9110 §5.6.2). */
 const cookieNamePattern = "^[!#$%&'*+.^_`|~A-Za-z0-9-]+$"
@@ -127,20 +129,27 @@ export const Persistence = Type.Object(
 export type Persistence = Static<typeof Persistence>
 
 export const memberPersistenceFields = {
-  cookiePrefix: Type.Optional(
-    Type.String({
-      pattern: cookiePrefixPattern,
-      maxLength: 128,
-      description:
-        'With `persistence.type: prefix-cookie`: identifies the member in the cookie. Members that share a prefix, such as the addresses of a DNS name, append their names to it. Left out: the first name of the member.',
-    }),
+  cookiePrefix: annotated(
+    Type.Optional(
+      Type.String({
+        pattern: cookiePrefixPattern,
+        maxLength: 128,
+        description:
+          'With `persistence.type: prefix-cookie`: identifies the member in the cookie. Members that share a prefix, such as the addresses of a DNS name, append their names to it. Left out: the first name of the member.',
+      }),
+    ),
+    { carryOver: 'identity' },
   ),
 } as const
 
 export const poolPersistenceFields = {
-  persistence: Type.Optional(Persistence),
-  rdpRoutingToken: Switch(
-    false,
-    'tcp listeners: an RDP client with a connection broker’s routing token (msts) goes to the member whose address and port the token names. That member may be draining or a backup. Any other token is ignored. A client whose first packet is incomplete after `requestHeadTimeout` is balanced as usual.',
+  persistence: forTraffic(proxiedTraffic, Type.Optional(Persistence), { needsProxy: rulesMessages.natPersistence() }),
+  rdpRoutingToken: forTraffic(
+    ['tcp'],
+    Switch(
+      false,
+      'tcp listeners: an RDP client with a connection broker’s routing token (msts) goes to the member whose address and port the token names. That member may be draining or a backup. Any other token is ignored. A client whose first packet is incomplete after `requestHeadTimeout` is balanced as usual.',
+    ),
+    { needsProxy: rulesMessages.natRdp(), carryOver: { with: 'persistence' } },
   ),
 } as const

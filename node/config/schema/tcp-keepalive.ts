@@ -1,6 +1,8 @@
 /** TCP keepalive (RFC 9293 §3.8.4) towards clients and members. */
 import Type, { type Static } from 'typebox'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import { closed, durationPattern, OptionalField, streamProtocols } from './base/parts.ts'
+import { forTraffic, proxiedTraffic, streamTraffic } from './base/traffic.ts'
 
 export const defaultTcpKeepalive = { enabled: true, idle: '30s', interval: '10s', count: 6 } as const
 
@@ -40,7 +42,13 @@ const towards = (peers: string) =>
 export type TcpKeepalive = Static<ReturnType<typeof towards>>
 
 export const listenerTcpKeepaliveFields = {
-  tcpKeepalive: OptionalField(towards('clients'), { appliesTo: streamProtocols }),
+  tcpKeepalive: forTraffic(proxiedTraffic, OptionalField(towards('clients'), { appliesTo: streamProtocols }), {
+    needsProxy: rulesMessages.natTcpKeepalive(),
+  }),
 }
 
-export const poolTcpKeepaliveFields = { tcpKeepalive: Type.Optional(towards('members')) }
+export const poolTcpKeepaliveFields = {
+  tcpKeepalive: forTraffic(streamTraffic, Type.Optional(towards('members')), {
+    needsProxy: rulesMessages.natTcpKeepalive(),
+  }),
+}

@@ -17,6 +17,7 @@ import { secretFieldsOf } from '../schema/secrets.ts'
 import { secretFault } from '../values/secret-fault.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { addressRanges } from './address-ranges.ts'
+import { idlePoolFieldErrors, idlePoolFieldWarnings } from './idle-pool-fields.ts'
 import { idleRules } from './idle-rules.ts'
 import { emptyPaths, idleSiteSettings } from './idle-site-settings.ts'
 import { uncheckedPrimaries } from './unchecked-primaries.ts'
@@ -64,10 +65,12 @@ function trafficErrors(revision: Revision, applied?: Revision): Problem[] {
     ...(rules.submissionErrors?.(document, current) ?? []),
     ...(rules.derivedErrors?.(document, problemsOf) ?? []),
   ])
-  return [...pathProblems(document, current), ...unenforcedSiteErrors(revision, applied), ...ofFeatures].slice(
-    0,
-    ProblemList.limit,
-  )
+  return [
+    ...pathProblems(document, current),
+    ...unenforcedSiteErrors(revision, applied),
+    ...idlePoolFieldErrors(document, current),
+    ...ofFeatures,
+  ].slice(0, ProblemList.limit)
 }
 
 /** What is wrong or unwise in a document that is stored or accepted. Sealed secrets are not examined. */
@@ -92,6 +95,7 @@ function allWarnings(revision: Revision): Problem[] {
     ...olderTlsWarnings(document),
     ...uncheckedPrimaries(document),
     ...unusedBackups(document),
+    ...idlePoolFieldWarnings(document),
   ].slice(0, ProblemList.limit)
 }
 

@@ -1,6 +1,7 @@
 /** The part of the configuration document about a pool's load forecast. */
 import Type, { type Static } from 'typebox'
 import { annotated, closed, Duration } from '../../config/schema/base/parts.ts'
+import { allTraffic, forTraffic } from '../../config/schema/base/traffic.ts'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 
 const maxMembers = 20_000
@@ -37,6 +38,6 @@ const ForecastSettings = Type.Object(
 export type ForecastSettings = Static<typeof ForecastSettings>
 
 export const forecastSchema = {
-  pool: { forecast: Type.Optional(ForecastSettings) },
+  pool: { forecast: forTraffic(allTraffic, Type.Optional(ForecastSettings)) },
   durationLimits: { leadTime: { minimumMs: 60_000, maximumMs: 12 * 3600_000 } },
 } satisfies FeatureSchema

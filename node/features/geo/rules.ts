@@ -35,9 +35,8 @@ function checkGeo(document: ExpandedDocument, out: ProblemList): void {
     if (used.includes('geo_country')) needs('country', field)
     if (used.includes('geo_asn')) needs('asn', field)
   }
-  for (const { settings, listener, field } of usesOf(document, 'geo')) {
+  for (const { settings, field } of usesOf(document, 'geo')) {
     const { allowCountries, denyCountries, allowAsns, denyAsns } = settings
-    if (listener?.forward === 'nat') out.add(field, geoMessages.notWithNat())
     if (allowCountries.length + denyCountries.length + allowAsns.length + denyAsns.length === 0)
       out.add(field, geoMessages.noRule())
     checkCountries(allowCountries, `${field}/allowCountries`)

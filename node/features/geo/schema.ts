@@ -1,8 +1,10 @@
 /** Country and ASN rules, and the databases that they use. */
 import Type from 'typebox'
+import { directMessages } from '../../../messages/en/direct.ts'
 import { geoMessages } from './messages/en.ts'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { annotated, closed, NameOf } from '../../config/schema/base/parts.ts'
+import { forTraffic, proxiedTraffic } from '../../config/schema/base/traffic.ts'
 import { httpRoutes } from '../../config/values/route-kinds.ts'
 
 const countryPattern = '^[A-Za-z]{2}$'
@@ -67,7 +69,7 @@ const match = {
 export const geoSchema = {
   filters: { geo },
   // Unlike the other filters, it applies to every protocol.
-  listener: { geo },
+  listener: { geo: forTraffic(proxiedTraffic, geo, { needsProxy: directMessages.noCountryRules() }) },
   match,
   document: {
     geoDatabases: Type.Optional(

@@ -89,8 +89,7 @@ function checkListener(
   vips: VipsByAddress,
   out: ProblemList,
 ): void {
-  const { name, forward = 'proxy' } = listener
-  if (forward !== 'proxy') return out.add(field, snatMessages.conflict({ name, setting: `forward: ${forward}` }))
+  const { name } = listener
   if (listener.transparent === true) return out.add(field, snatMessages.conflict({ name, setting: 'transparent' }))
   const isWith = (vip: Vip, address: string): boolean =>
     !vips.has(address) || (vip.mode !== 'active-active' && vips.get(address)!.group === vip.group)

@@ -1,7 +1,9 @@
 /** A pool's `sourceAddresses` (SNAT pool). */
 import Type from 'typebox'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 import { Address, OneOf, OptionalField } from '../../config/schema/base/parts.ts'
+import { forTraffic, proxiedTraffic } from '../../config/schema/base/traffic.ts'
 
 const SourceAddresses = Type.Array(Address, {
   maxItems: 64,
@@ -16,7 +18,12 @@ const Selection = OneOf(['auto', 'client', 'round-robin'], {
 
 export const snatSchema = {
   pool: {
-    sourceAddresses: Type.Optional(SourceAddresses),
-    sourceAddressSelection: OptionalField(Selection, { implied: 'auto' }),
+    sourceAddresses: forTraffic(proxiedTraffic, Type.Optional(SourceAddresses), {
+      needsProxy: rulesMessages.natSourceAddresses(),
+      carryOver: 'never',
+    }),
+    sourceAddressSelection: forTraffic(proxiedTraffic, OptionalField(Selection, { implied: 'auto' }), {
+      carryOver: 'never',
+    }),
   },
 } satisfies FeatureSchema

@@ -36,7 +36,10 @@ test('addresses that cannot work are refused', (t) => {
     t.regex(problems([first, address]), /\/1 must be a unicast/)
   for (const address of ['127.0.0.2', '2001:db8::1']) t.regex(problems([address]), /can reach member m1/)
   t.regex(problems([first], { transparent: true }), /`transparent` of listener web/)
-  t.regex(problems([first], { forward: 'nat' }), /`forward: nat` of listener web/)
+  t.regex(
+    problems([first], { protocol: 'tcp', forward: 'nat' }),
+    /has `sourceAddresses`, which is not possible with `forward: nat`/,
+  )
   t.regex(problems([first], {}, { mode: 'active-active' }), /cannot be an active-active VIP/)
   t.regex(problems([first], {}, { group: 'other' }), /another node than listener web/)
   t.is(problems([first, second], {}, { group: 'other' }), '')

@@ -1,5 +1,6 @@
 /** Checks of the xDS server and its pools. A setting that clients would not apply is an error or a warning. */
 import { coded, type Message } from '../../../messages/message.ts'
+import { unusedPoolFields } from '../../config/rules/field-traffic.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { ProblemList } from '../../config/schema/complete.ts'
 import type { ExpandedDocument, Pool, Problem } from '../../config/schema/document.ts'
@@ -7,7 +8,6 @@ import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import { checkUnique } from '../../config/rules/unique-names.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { xdsMessages } from './messages/en.ts'
-import { proxyOnlyInPool } from './support.ts'
 import { isMarked, targetsOf } from './targets.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import { partsOfSite } from '../../config/schema/site-parts.ts'
@@ -94,7 +94,9 @@ function* findWarnings(document: ExpandedDocument): Steps<Problem[]> {
     if (!isMarked(pool) || warnings.length >= ProblemList.limit) continue
     const name = bypassed.get(pool.name)
     if (name !== undefined) warn(`/pools/${at}/xds`, xdsMessages.bypassed({ name }))
-    for (const key of proxyOnlyInPool(pool))
+    // Many members may have the same field.
+    const byLabel = Map.groupBy(unusedPoolFields(pool, ['xds']), ({ label }) => label)
+    for (const key of byLabel.values().map(([first]) => first!.pointer))
       warn(`/pools/${at}/${key}`, key === 'tls' ? xdsMessages.ownTls() : xdsMessages.proxyOnly())
     yield
   }

@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 import { Address, closed, Name, NameOf, OptionalField, Port, Switch } from '../../config/schema/base/parts.ts'
+import { allTraffic, forTraffic } from '../../config/schema/base/traffic.ts'
 import { CustomSecret } from '../../config/schema/base/secret.ts'
 import { xdsMessages } from './messages/en.ts'
 
@@ -76,6 +77,6 @@ export const xdsSchema = {
       administratorOnly: { forbidden: xdsMessages.forbidden(), skipped: xdsMessages.scheduleForbidden() },
     }),
   },
-  pool: { xds: Type.Optional(PoolXds) },
+  pool: { xds: forTraffic(allTraffic, Type.Optional(PoolXds), { carryOver: 'identity' }) },
   patternText: { [secretPattern]: xdsMessages.secret(), [hostPattern]: xdsMessages.host() },
 } satisfies FeatureSchema

@@ -1,6 +1,6 @@
 /** Which settings xDS clients can apply. The lists name what is allowed, so a new guard is refused by default. */
 import { annotationsOf, isGiven } from '../../config/schema/base/parts.ts'
-import { Listener, Pool, Route } from '../../config/schema/document.ts'
+import { Listener, Route } from '../../config/schema/document.ts'
 
 const names = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
 
@@ -12,9 +12,6 @@ const listenerFields = names(`name vip address port portEnd protocol routes pool
 /** gRPC has no redirects, so the `rewriteRedirects` of a published site makes no difference. */
 const routeFields = names('name description hosts paths match pool pools split timeouts rewriteRedirects')
 const matchFields = names('pathsExact ignoreCase headers')
-const poolFields = names(`name members discover healthCheck connectTimeout protocol panicThreshold maintenance
-  additionalChecks minimumChecks trackPool minimumMembers forecast alarms managedBy xds description serveWhenSlow
-  abortOnClose`)
 /** gRPC hides these from its route matching. */
 const hiddenHeader = /^(grpc-.*|.*-bin|host|te|user-agent|content-type)$/i
 
@@ -33,7 +30,7 @@ function otherFields<Value extends object>(
   )
 }
 
-/** Like the two functions below, returns JSON pointers relative to the object. */
+/** Like the function below, returns JSON pointers relative to the object. */
 export function unsupportedInListener(listener: Listener): string[] {
   const fields = otherFields(Listener, listener, listenerFields)
   return (listener.tls?.clientAuth.mode ?? 'none') === 'none' ? fields : [...fields, 'tls/clientAuth']
@@ -53,14 +50,5 @@ export function unsupportedInRoute(route: Route): string[] {
     if (secret !== undefined) fields.push(`match/headers/${at}/secret`)
     if (hiddenHeader.test(name)) fields.push(`match/headers/${at}/name`)
   }
-  return fields
-}
-
-export function proxyOnlyInPool(pool: Pool): string[] {
-  const fields = otherFields(Pool, pool, poolFields)
-  const limited = pool.members.findIndex(({ maxConnections = 0 }) => maxConnections > 0)
-  if (limited >= 0) fields.push(`members/${limited}/maxConnections`)
-  for (const [at, source] of (pool.discover ?? []).entries())
-    if ((source.maxConnections ?? 0) > 0) fields.push(`discover/${at}/maxConnections`)
   return fields
 }

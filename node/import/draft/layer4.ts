@@ -1,6 +1,6 @@
 /** Per-datagram balancing, kernel forwarding and port ranges, as all importers need them. Pure. */
 import { importsMessages } from '../../../messages/en/imports.ts'
-import { proxyOnlyPoolNames } from '../../config/rules/proxy-only.ts'
+import { unusedPoolFields } from '../../config/rules/field-traffic.ts'
 import { portLimits } from '../../config/schema/layer4.ts'
 import type { Draft, Part, Source } from './draft.ts'
 
@@ -24,7 +24,10 @@ export function perDatagram(pools: readonly Part[], source: Source, notes: Notes
 /** A copy of a pool for `forward: nat`. Persistence becomes a hash of the source address. */
 export function natPool(pool: Part, source: Source, notes: Notes): Part {
   const balance = isSticky(pool) ? 'hash' : 'round-robin'
-  const lost = [...proxyOnlyPoolNames, 'sourceAddresses'].filter((key) => key !== 'tls' && pool[key] !== undefined)
+  // `tls` stays, so that validation refuses the listener instead of sending plain text to the members.
+  const lost = unusedPoolFields({ ...pool, balance }, ['nat'])
+    .map(({ pointer }) => pointer)
+    .filter((key) => key !== 'tls' && key in pool)
   if (hasLimits(pool)) lost.push('maxConnections')
   notes.note('differs', source, importsMessages.forwardedByKernel({ balance }))
   if (lost.length > 0) notes.note('differs', source, importsMessages.lostWithNat({ fields: lost.join(', ') }))

@@ -6,6 +6,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { messageAt, type Message } from '../../../messages/message.ts'
 import { idleRouteFields } from '../../config/rules/route-fields.ts'
 import type { Problem } from '../../config/schema/document.ts'
+import { idlePoolFieldErrors, idlePoolFieldWarnings } from '../../config/submission/idle-pool-fields.ts'
 import { validateDocument, type ValidationResult } from '../../config/validate.ts'
 import { isGuard } from '../../config/values/guards.ts'
 import { given, type Draft, type Part, type Source } from './draft.ts'
@@ -53,9 +54,14 @@ export function validateRepairing(draft: Draft): ValidationResult {
   for (let round = 0; ; round++) {
     const document = draft.document()
     const result = validateDocument(document)
-    const idle = result.ok ? idleRouteFields(new Revision(result.document).expanded) : []
-    if ((result.ok && idle.length === 0) || round === maxRounds) return result
+    const expanded = result.ok ? new Revision(result.document).expanded : undefined
+    const idle = expanded ? idleRouteFields(expanded) : []
+    const idleInPools = expanded ? [...idlePoolFieldErrors(expanded), ...idlePoolFieldWarnings(expanded)] : []
+    if ((result.ok && idle.length + idleInPools.length === 0) || round === maxRounds) return result
     for (const problem of idle) removeIdleField(faultOf(problem, document), draft)
+    // For example, HAProxy's `timeout server` in a TCP backend: the listener has its counterpart.
+    for (const { steps, values } of idleInPools.map((problem) => faultOf(problem, document)))
+      delete (values.at(-2) as Part)[steps.at(-1)!]
     if (result.ok) continue
     const repairs = result.problems.map((problem) => faultOf(problem, document)).map((fault) => repair(fault, draft))
     if (!repairs.includes(true)) return result

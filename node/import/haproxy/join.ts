@@ -1,5 +1,6 @@
 /** Combines HAProxy rules into one ordered list of routes. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import { requiredStart } from '../../config/overlap/pattern-starts.ts'
 import { patternFault } from '../draft/draft.ts'
 import { isEverything, type Formula } from './formula.ts'
 import type { Context, Entry } from './model.ts'
@@ -16,9 +17,7 @@ type Joined = RouteMatch | 'never' | undefined
 
 /** Whether two patterns require different literal beginnings. */
 function areDisjoint(...patterns: (string | undefined)[]): boolean {
-  const [x = '', y = ''] = patterns.map((one = '') =>
-    /^(?:\(\?i\))?\^([\w/-]+)(?![*?{])[^|]*$/.exec(one)?.[1]!.toLowerCase(),
-  )
+  const [x = '', y = ''] = patterns.map((one = '') => requiredStart(one).toLowerCase())
   return !x.startsWith(y) && !y.startsWith(x)
 }
 

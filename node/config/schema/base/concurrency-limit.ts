@@ -1,6 +1,8 @@
 /** The part of the configuration document about a pool's adaptive concurrency limit. */
 import Type from 'typebox'
+import { concurrencyMessages } from '../../../../messages/en/concurrency.ts'
 import { annotated, closed } from './parts.ts'
+import { forTraffic, httpTraffic } from './traffic.ts'
 
 const ConcurrencyLimit = Type.Object(
   {
@@ -36,4 +38,9 @@ const ConcurrencyLimit = Type.Object(
   },
 )
 
-export const poolConcurrencyFields = { concurrencyLimit: Type.Optional(ConcurrencyLimit) }
+export const poolConcurrencyFields = {
+  concurrencyLimit: forTraffic(httpTraffic, Type.Optional(ConcurrencyLimit), {
+    notApplicable: concurrencyMessages.needsHttp(),
+    carryOver: { with: 'maxConnections' },
+  }),
+}

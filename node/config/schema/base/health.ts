@@ -5,6 +5,7 @@
  * Fields added after the first release add no defaults to every document, so that stored ones stay byte-identical.
  */
 import Type, { type Static } from 'typebox'
+import { rulesMessages } from '../../../../messages/en/rules.ts'
 import { configMessages } from '../../../../messages/en/config.ts'
 import type { Message } from '../../../../messages/message.ts'
 import {
@@ -29,6 +30,7 @@ import {
   Switch,
   TextLine,
 } from './parts.ts'
+import { allTraffic, forTraffic, httpTraffic, proxiedTraffic } from './traffic.ts'
 import { bytesPattern, protocolCheckFields, protocolCheckTypes } from './protocol-check.ts'
 import { HeaderSecret, MaybeCredential } from './secret.ts'
 import { ReplyHeaders } from './headers.ts'
@@ -399,61 +401,106 @@ const AgentCheck = Type.Object(
 
 /** The fields of a pool beside its active check. */
 export const poolHealthFields = {
-  passiveHealth: Type.Optional(PassiveHealth),
-  panicThreshold: OptionalField(
-    Type.Integer({
-      minimum: 0,
-      maximum: 100,
-      description:
-        'When the percentage of enabled members that are healthy falls below this value, traffic goes to all enabled members. This keeps a faulty check from taking the service down and protects the remaining members from overload. Left out or 0: never.',
-    }),
-    { unit: 'percent', implied: 0 },
-  ),
-  serveWhenSlow: Switch(
-    false,
-    'While no member passes its health check, members that accept the check’s connection but respond too late stay up. Does not apply to udp, radius and script checks. Cannot be combined with a check of a `role`. They keep their persistent clients, count as up for tracking pools, and go down when any member passes, even a backup. Requests to one that hangs wait for `serverIdleTimeout`. Members that are slow for all nodes move no VIP. The API shows them with `slow: true`.',
-  ),
-  slowStart: optionalDuration(
-    'Time over which a member’s weight ramps up from one eighth to its full value after it comes up. After a node starts, members whose first result is up skip it. Refused with first-available and single-active. Left out: the full weight applies immediately.',
-  ),
-  drainTimeout: optionalDuration(
-    'How long a draining member keeps its existing connections before they are closed. Requests that still await a response then get 503 `member-drained`, and partial responses and tunnels are aborted. Also applies to disabled and removed members, except that a single-active pool closes the connections of a removed member at once. Pooled connections are closed at once. Left out or 0s: no limit.',
-  ),
-  closeOnDown: Switch(
-    false,
-    'Whether the open connections of a member are closed when its health check marks it down. Unless it is set to false, those of a demoted or replaced database primary are closed anyway. Ejected and draining members keep theirs. Its UDP sessions always end. Cannot be combined with `panicThreshold` or `forward: nat`.',
-  ),
-  circuitBreaker: Type.Optional(CircuitBreaker),
-  maintenance: OptionalField(Maintenance, { operational: ({ enabled }) => (enabled ? 'maintenance' : undefined) }),
-  unavailableOnConnectFailure: Switch(
-    false,
-    'http: true sends 503 or the `maintenance` page, instead of 502 or 504, when connecting to the members fails. A failed TLS handshake counts too.',
-  ),
-  additionalChecks: Type.Optional(
-    Type.Array(
-      Type.Object(HealthCheck.properties, {
-        ...closed,
-        description: 'A further health check. It ignores the `checkPort` of members.',
-      }),
-      {
-        maxItems: 7,
+  passiveHealth: forTraffic(proxiedTraffic, Type.Optional(PassiveHealth), {
+    needsProxy: rulesMessages.natPassiveHealth(),
+  }),
+  panicThreshold: forTraffic(
+    allTraffic,
+    OptionalField(
+      Type.Integer({
+        minimum: 0,
+        maximum: 100,
         description:
-          'Health checks that run beside `healthCheck`, each with its own interval and thresholds. When one is added, members keep their health until it has a result. The console’s test of a member does not run them.',
-      },
+          'When the percentage of enabled members that are healthy falls below this value, traffic goes to all enabled members. This keeps a faulty check from taking the service down and protects the remaining members from overload. Left out or 0: never.',
+      }),
+      { unit: 'percent', implied: 0 },
     ),
   ),
-  minimumChecks: Type.Optional(
-    Type.Integer({
-      minimum: 1,
-      maximum: 8,
-      description: 'How many of `healthCheck` and `additionalChecks` a member must pass. Left out: all.',
-    }),
-  ),
-  trackPool: OptionalField(
-    NameOf(
-      'Name of a pool whose health this one follows: a member is up only while the member with its address is up there. The pool’s own checks apply too, unless `healthCheck.type` is `none`. If several members have the address, the port decides. A member drains with the tracked one, is down if that is disabled or missing, and gets no traffic until that is checked. Ejection is not followed. The tracked pool cannot have a `trackPool` itself.',
+  serveWhenSlow: forTraffic(
+    allTraffic,
+    Switch(
+      false,
+      'While no member passes its health check, members that accept the check’s connection but respond too late stay up. Does not apply to udp, radius and script checks. Cannot be combined with a check of a `role`. They keep their persistent clients, count as up for tracking pools, and go down when any member passes, even a backup. Requests to one that hangs wait for `serverIdleTimeout`. Members that are slow for all nodes move no VIP. The API shows them with `slow: true`.',
     ),
-    { refersTo: 'pool' },
   ),
-  agentCheck: Type.Optional(AgentCheck),
+  slowStart: forTraffic(
+    proxiedTraffic,
+    optionalDuration(
+      'Time over which a member’s weight ramps up from one eighth to its full value after it comes up. After a node starts, members whose first result is up skip it. Refused with first-available and single-active. Left out: the full weight applies immediately.',
+    ),
+    { needsProxy: rulesMessages.natSlowStart() },
+  ),
+  drainTimeout: forTraffic(
+    proxiedTraffic,
+    optionalDuration(
+      'How long a draining member keeps its existing connections before they are closed. Requests that still await a response then get 503 `member-drained`, and partial responses and tunnels are aborted. Also applies to disabled and removed members, except that a single-active pool closes the connections of a removed member at once. Pooled connections are closed at once. Left out or 0s: no limit.',
+    ),
+    { needsProxy: rulesMessages.natDrainTimeout() },
+  ),
+  closeOnDown: forTraffic(
+    [...proxiedTraffic, 'direct'],
+    Switch(
+      false,
+      'Whether the open connections of a member are closed when its health check marks it down. Unless it is set to false, those of a demoted or replaced database primary are closed anyway. Ejected and draining members keep theirs. Its UDP sessions always end. Cannot be combined with `panicThreshold` or `forward: nat`.',
+    ),
+    { needsProxy: rulesMessages.natCloseOnDown(), carryOver: { with: 'panicThreshold' } },
+  ),
+  circuitBreaker: forTraffic(proxiedTraffic, Type.Optional(CircuitBreaker), {
+    needsProxy: rulesMessages.natPassiveHealth(),
+  }),
+  maintenance: forTraffic(
+    [...proxiedTraffic, 'xds'],
+    OptionalField(Maintenance, { operational: ({ enabled }) => (enabled ? 'maintenance' : undefined) }),
+    { needsProxy: rulesMessages.natMaintenance(), carryOver: 'never' },
+  ),
+  unavailableOnConnectFailure: forTraffic(
+    httpTraffic,
+    Switch(
+      false,
+      'http: true sends 503 or the `maintenance` page, instead of 502 or 504, when connecting to the members fails. A failed TLS handshake counts too.',
+    ),
+    { needsProxy: rulesMessages.natMaintenance() },
+  ),
+  additionalChecks: forTraffic(
+    allTraffic,
+    Type.Optional(
+      Type.Array(
+        Type.Object(HealthCheck.properties, {
+          ...closed,
+          description: 'A further health check. It ignores the `checkPort` of members.',
+        }),
+        {
+          maxItems: 7,
+          description:
+            'Health checks that run beside `healthCheck`, each with its own interval and thresholds. When one is added, members keep their health until it has a result. The console’s test of a member does not run them.',
+        },
+      ),
+    ),
+    { carryOver: { with: 'healthCheck' } },
+  ),
+  minimumChecks: forTraffic(
+    allTraffic,
+    Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 8,
+        description: 'How many of `healthCheck` and `additionalChecks` a member must pass. Left out: all.',
+      }),
+    ),
+    { carryOver: { with: 'healthCheck' } },
+  ),
+  trackPool: forTraffic(
+    allTraffic,
+    OptionalField(
+      NameOf(
+        'Name of a pool whose health this one follows: a member is up only while the member with its address is up there. The pool’s own checks apply too, unless `healthCheck.type` is `none`. If several members have the address, the port decides. A member drains with the tracked one, is down if that is disabled or missing, and gets no traffic until that is checked. Ejection is not followed. The tracked pool cannot have a `trackPool` itself.',
+      ),
+      { refersTo: 'pool' },
+    ),
+    { carryOver: 'never' },
+  ),
+  agentCheck: forTraffic(proxiedTraffic, Type.Optional(AgentCheck), {
+    needsProxy: rulesMessages.natAgentCheck(),
+    carryOver: 'never',
+  }),
 }

@@ -3,6 +3,8 @@
  * adds no defaults to every document, so that stored ones stay byte-identical.
  */
 import Type, { type Static } from 'typebox'
+import { directMessages } from '../../../../messages/en/direct.ts'
+import { rulesMessages } from '../../../../messages/en/rules.ts'
 import { poolConcurrencyFields } from './concurrency-limit.ts'
 import { configMessages } from '../../../../messages/en/config.ts'
 import type { Message } from '../../../../messages/message.ts'
@@ -22,6 +24,7 @@ import {
   streamProtocols,
   TextLine,
 } from './parts.ts'
+import { forTraffic, proxiedTraffic } from './traffic.ts'
 import { connectionRoutes, httpRoutes } from '../../values/route-kinds.ts'
 
 export const limitsPatternText: Readonly<Record<string, Message>> = {
@@ -156,13 +159,21 @@ export const listenerLimitFields = {
     'Names of access lists: only addresses on one of these lists may connect. Left out or empty: all addresses may connect.',
   ),
   deny: listNames('Names of access lists: addresses on one of them may not connect, even if `allow` names them.'),
-  maxConnectionsPerSource: Type.Optional(
-    PositiveCount(
-      'Maximum concurrent connections per client address (IPv6: per /64) and node, with those that stay on another node after a pause or a hand-over; excess connections are closed. Left out: no limit, or 100 on a `dns` listener.',
+  maxConnectionsPerSource: forTraffic(
+    [...proxiedTraffic, 'nat'],
+    Type.Optional(
+      PositiveCount(
+        'Maximum concurrent connections per client address (IPv6: per /64) and node, with those that stay on another node after a pause or a hand-over; excess connections are closed. Left out: no limit, or 100 on a `dns` listener.',
+      ),
     ),
+    { needsProxy: directMessages.noClientLimits() },
   ),
-  rateLimit: OptionalField(RateLimit, { guard: 'request' }),
-  connectionRateLimit: OptionalField(ConnectionRateLimit, { appliesTo: streamProtocols }),
+  rateLimit: forTraffic(proxiedTraffic, OptionalField(RateLimit, { guard: 'request' }), {
+    needsProxy: rulesMessages.natRateLimit(),
+  }),
+  connectionRateLimit: forTraffic(proxiedTraffic, OptionalField(ConnectionRateLimit, { appliesTo: streamProtocols }), {
+    needsProxy: rulesMessages.natRateLimit(),
+  }),
 }
 export const routeLimitFields = {
   rateLimit: OptionalField(RateLimit, { guard: 'request', appliesToRoutes: [...httpRoutes, ...connectionRoutes] }),
@@ -175,12 +186,19 @@ export const routeLimitFields = {
   ),
 }
 export const poolLimitFields = {
-  maxConnections: Type.Optional(
-    PositiveCount(
-      'Maximum concurrent requests (tcp: connections) to the whole pool, per node, with those that stay on another node after a pause or a hand-over. Excess requests wait in `queue`. Left out: no limit.',
+  maxConnections: forTraffic(
+    proxiedTraffic,
+    Type.Optional(
+      PositiveCount(
+        'Maximum concurrent requests (tcp: connections) to the whole pool, per node, with those that stay on another node after a pause or a hand-over. Excess requests wait in `queue`. Left out: no limit.',
+      ),
     ),
+    { needsProxy: rulesMessages.natConnectionCounts() },
   ),
-  queue: Type.Optional(Queue),
+  queue: forTraffic(proxiedTraffic, Type.Optional(Queue), {
+    needsProxy: rulesMessages.natQueue(),
+    carryOver: { with: 'maxConnections' },
+  }),
   ...poolConcurrencyFields,
 }
 export const documentLimitFields = {

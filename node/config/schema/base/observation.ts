@@ -3,6 +3,7 @@
  * so that stored ones stay byte-identical.
  */
 import Type, { type Static } from 'typebox'
+import { rulesMessages } from '../../../../messages/en/rules.ts'
 import { logFieldMessages } from '../../../../messages/en/log-fields.ts'
 import { maxLogFields, maxLogTemplateLength } from '../../values/log-variables.ts'
 import {
@@ -14,6 +15,7 @@ import {
   Percent,
   plainHeaderNamePattern,
 } from './parts.ts'
+import { forTraffic, proxiedTraffic } from './traffic.ts'
 
 const logFieldNamePattern = '^[A-Za-z][A-Za-z0-9_.-]{0,63}$'
 export const observationPatternText = { [logFieldNamePattern]: logFieldMessages.expectedName() }
@@ -107,7 +109,7 @@ export const Trace = Type.Object(
 export type Trace = Static<typeof Trace>
 
 export const listenerObservationFields = {
-  accessLog: Type.Optional(AccessLog),
+  accessLog: forTraffic(proxiedTraffic, Type.Optional(AccessLog), { needsProxy: rulesMessages.natAccessLog() }),
   requestId: OptionalField(RequestId, { appliesTo: httpProtocols }),
   trace: OptionalField(Trace, { appliesTo: httpProtocols }),
 }

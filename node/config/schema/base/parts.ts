@@ -86,6 +86,9 @@ export interface AdministratorOnly<Value = unknown> {
 export const operationalKinds = ['drain', 'disabled', 'maintenance', 'bans'] as const
 export type OperationalKind = (typeof operationalKinds)[number]
 
+/** How clients reach a pool: through the proxy by a listener's protocol, through the kernel, or directly as xDS clients. */
+export type TrafficKind = 'http' | 'https' | 'tcp' | 'tls-passthrough' | 'udp' | 'nat' | 'direct' | 'xds'
+
 /** What JSON Schema has no keyword for. CONTRIBUTING.md describes what follows from each annotation. */
 export interface Annotations<Value = unknown> {
   /** Unit of a number. */
@@ -94,8 +97,24 @@ export interface Annotations<Value = unknown> {
   readonly appliesTo?: readonly string[]
   /** For a direct field of a route: the kinds of route that use it. */
   readonly appliesToRoutes?: readonly RouteKind[]
-  /** Why other HTTP routes refuse the field. Without it: because they send no request to a member. */
+  /**
+   * Why other HTTP routes refuse the field. Without it: because they send no request to a member.
+   * For a pool: why it is refused if none of the pool's listeners uses it. Without it, that is a warning.
+   */
   readonly notApplicable?: Message
+  /** For a field of a pool or listener: the traffic on which it has an effect. Declare it with `forTraffic`. */
+  readonly appliesToTraffic?: readonly TrafficKind[]
+  /** Why the kernel cannot honor the field. Forwarded listeners outside `appliesToTraffic` then refuse it, even in a shared pool. */
+  readonly needsProxy?: Message
+  /** The protocols other than HTTP whose listeners refuse a pool with the field, even a shared one. */
+  readonly refusedBy?: Partial<Record<TrafficKind, (params: { readonly pool: string }) => Message>>
+  /** With `needsProxy`, for a choice: the values besides the default that the kernel supports. */
+  readonly forwardedValues?: readonly Value[]
+  /**
+   * What becomes of a pool's or member's field when a site moves to other servers. Without it, they inherit the field.
+   * `identity`: it names the old servers. `never`: it is lost, with a warning. `with`: it goes together with that field.
+   */
+  readonly carryOver?: 'identity' | 'never' | { readonly with: string }
   /** The value that has the same effect as omitting an optional field. Unlike `default`, it is never stored. */
   readonly implied?: Value
   /** For a field that the last release lacks: the command level from which a document may contain it. */

@@ -3,12 +3,14 @@
  * it names those of the store (or of `haechi run --certificates`).
  */
 import Type, { type Static } from 'typebox'
+import { rulesMessages } from '../../../../messages/en/rules.ts'
 import { configMessages } from '../../../../messages/en/config.ts'
 import { svidMessages } from '../../../../messages/en/svid.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { tlsProfiles } from '../../values/tls-policy.ts'
 import { maxSpiffeIdLength, spiffePatternSyntax } from '../../../base/x509/spiffe-id.ts'
 import { annotated, closed, Duration, Name, NameOf, OneOf, OptionalField, Switch, routeHostPattern } from './parts.ts'
+import { forTraffic, httpTraffic, proxiedTraffic } from './traffic.ts'
 
 const alpnPattern = '^[!-~]+$'
 const serverNamePattern = '^([A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?)?$'
@@ -190,5 +192,14 @@ export const PoolTls = Type.Object(
 )
 export type PoolTls = Static<typeof PoolTls>
 
-export const listenerTlsFields = { tls: OptionalField(ListenerTls, { appliesTo: ['https', 'tcp'] }) }
-export const poolTlsFields = { tls: Type.Optional(PoolTls) }
+export const listenerTlsFields = {
+  tls: forTraffic(proxiedTraffic, OptionalField(ListenerTls, { appliesTo: ['https', 'tcp'] }), {
+    needsProxy: rulesMessages.natTls(),
+  }),
+}
+export const poolTlsFields = {
+  tls: forTraffic([...httpTraffic, 'tcp'], Type.Optional(PoolTls), {
+    needsProxy: rulesMessages.natPoolTls(),
+    refusedBy: { udp: rulesMessages.poolTlsOnUdp, 'tls-passthrough': rulesMessages.poolTlsOnPassthrough },
+  }),
+}

@@ -208,7 +208,7 @@ test('rules that cannot work are refused', (t) => {
     [{ geo }, /geoDatabases.country/, { asn: 'a' }],
     [{ routes: [{ ...routes[0], match: { asns: [1] } }] }, /match\/asns: .*geoDatabases.asn/, {}],
     [{ headers: { setRequest: [{ name: 'a', value: '$geo_asn', variables: true }] } }, /geoDatabases.asn/, {}],
-    [{ protocol: 'tcp', forward: 'nat', geo }, /geo: cannot be used with `forward: nat`/],
+    [{ protocol: 'tcp', forward: 'nat', geo }, /geo: is not possible with `forward: nat`/],
     [
       { protocol: 'tls-passthrough', routes: [{ name: 'r', hosts: ['a'], pool: 'web', geo }] },
       /^\/listeners\/0\/routes\/0\/geo: has no meaning on a listener of protocol tls-passthrough[^\n]*$/,

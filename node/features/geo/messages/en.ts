@@ -9,7 +9,6 @@ export const geoMessages = defineMessages('geo', {
   needsDatabase: 'needs a database; set `geoDatabases.{{database}}`',
   database: 'a complete MMDB database',
   noRule: 'needs at least one country or ASN to allow or deny',
-  notWithNat: 'cannot be used with `forward: nat`, where the kernel forwards the packets',
   deniedLost: 'The new database {{name}} lacks most networks of {{names}}, so their clients are no longer denied.',
   allowedLost: 'The new database {{name}} lacks most networks of {{names}}, so their clients are no longer allowed.',
   located: 'The client’s country is {{country}}, and its ASN is {{asn}}.',

@@ -10,7 +10,6 @@ export const geo: Translation<typeof geoMessages> = {
   needsDatabase: '데이터베이스가 필요합니다. `geoDatabases.{{database}}`을(를) 설정하세요.',
   database: '완전한 MMDB 데이터베이스',
   noRule: '허용하거나 거부할 국가 또는 ASN이 하나 이상 필요합니다.',
-  notWithNat: '커널이 패킷을 전달하는 `forward: nat`에서는 사용할 수 없습니다.',
   deniedLost:
     '새 데이터베이스 {{name}}에 {{names}}의 네트워크 대부분이 없어 해당 클라이언트가 더 이상 차단되지 않습니다.',
   allowedLost:

@@ -136,6 +136,14 @@ test('a move to a pool takes all paths along, and the pool inherits what it does
   t.throws(() => changed(before, { pool: 'green', drain: '1m' }), { message: '/drain site.drainNeedsServers' })
 })
 
+test('bug: a move keeps every setting of the old pool that does not name its servers', (t) => {
+  const tuning = { abortOnClose: true, closeOnDown: true, connectionReuse: 'never', keepAlive: '5s' }
+  const before = siteOf([{ ...blue, ...tuning, minimumMembers: 2 }, green], [main])
+  const { document, warnings } = changed(before, { pool: 'green' })
+  t.like(poolNamed(document, 'green'), { ...tuning, minimumMembers: undefined })
+  t.regex(warnings, /not carried over to pool green: minimumMembers\./)
+})
+
 test("a move does not change another site's pool, and names what that pool lacks", (t) => {
   const before = siteOf([blue, green], [main, { name: 'blog', hosts: ['blog.test'], pool: 'green' }])
   const { document, warnings } = changed(before, { pool: 'green' })

@@ -10,7 +10,7 @@ import { parseDuration } from '../../../config/values/duration.ts'
 import { without } from '../../../config/values/fields.ts'
 import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
-import { nameLostSettings, withInherited } from './carry-over.ts'
+import { nameLostSettings, withInherited } from './inherited-settings.ts'
 import { defaultDrainMs } from '../drain.ts'
 import type { SiteDraft } from './draft.ts'
 import {

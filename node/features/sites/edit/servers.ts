@@ -16,7 +16,7 @@ import { without } from '../../../config/values/fields.ts'
 import { readServer, serverName, serverText, type Scheme } from '../../../config/values/server-url.ts'
 import { siteMessages } from '../messages/en.ts'
 import { readServers } from './addresses.ts'
-import { commonSettings, nameLostMemberSettings } from './carry-over.ts'
+import { commonSettings, nameLostMemberSettings } from './inherited-settings.ts'
 import type { SiteDraft } from './draft.ts'
 import { withOwnChecks } from './health-checks.ts'
 

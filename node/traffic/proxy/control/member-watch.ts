@@ -47,8 +47,8 @@ interface Watched {
   recheckedMs: number
 }
 
-function mustClose(one: Watched | undefined, health: PoolPlan['health']): boolean {
-  return one?.base === 'down' && (health.closeOnDown || (health.closeOnDemotion && one.isDemoted === true))
+function mustClose(one: Watched | undefined, { closeOnDown, health }: PoolPlan): boolean {
+  return one?.base === 'down' && (closeOnDown || (health.closeOnDemotion && one.isDemoted === true))
 }
 
 export class MemberWatch {
@@ -129,12 +129,12 @@ export class MemberWatch {
 
   #updatePool(before: PoolPlan | undefined, pool: PoolPlan, nowMs: number): void {
     const { slot, health } = pool
-    const hasSameSettings = same(before?.health, health)
+    const hasSameSettings = same(before?.health, health) && before?.closeOnDown === pool.closeOnDown
     this.#poolsBySlot.set(slot, pool)
     if (before !== undefined && before.gate === undefined && pool.gate !== undefined) this.#beginConversion(pool, nowMs)
     for (const [old, member] of changedPlans(before?.members, pool.members)) {
       if (member === undefined) {
-        this.#leave(old!, before!, health.closeOnDown, nowMs)
+        this.#leave(old!, before!, pool.closeOnDown, nowMs)
         continue
       }
       this.#poolSlots.set(member.slot, slot)
@@ -175,11 +175,12 @@ export class MemberWatch {
     if (health.drainMs > 0 || (closeOnDown && isDiscoveredName(name))) this.#leaving.set(slot, nowMs + health.drainMs)
   }
 
-  #stay({ slot }: MemberPlan, { health }: PoolPlan): void {
+  #stay({ slot }: MemberPlan, pool: PoolPlan): void {
+    const { health } = pool
     this.#leaving.delete(slot)
     this.#strays.delete(slot)
     // This includes a member that was disconnected on removal and has been idle since.
-    if (!this.#draining.has(slot)) this.#shared.cut(slot, mustClose(this.#members.get(slot), health))
+    if (!this.#draining.has(slot)) this.#shared.cut(slot, mustClose(this.#members.get(slot), pool))
     if (health.ejection === undefined) this.#endEjection(slot)
     if (health.slowStartMs === 0) this.#shared.setFactor(slot, Factor.slowStart, sixteenths)
   }
@@ -220,7 +221,7 @@ export class MemberWatch {
     }
     this.#show(slot, one)
     // After the health is published: workers read the reason for the cut from it.
-    if (health === 'down' && this.#poolOf(slot)?.health.closeOnDown === true) this.#shared.cut(slot, true)
+    if (health === 'down' && this.#poolOf(slot)?.closeOnDown === true) this.#shared.cut(slot, true)
   }
 
   /** Call after `setHealth`, for a member that is down because it is no longer the primary. */
@@ -229,7 +230,7 @@ export class MemberWatch {
     const pool = this.#poolOf(slot)
     if (one === undefined || pool === undefined) return
     one.isDemoted = true
-    if (mustClose(one, pool.health)) this.#shared.cut(slot, true)
+    if (mustClose(one, pool)) this.#shared.cut(slot, true)
   }
 
   /** Call when a probe's result differs from the one before. */

@@ -36,7 +36,7 @@ export class PoolHealth {
   /** The pool's replies in place of the plain ones. */
   readonly #replies: ReadonlyMap<ErrorCode, LocalReply> | undefined
 
-  constructor({ health, slot }: PoolPlan, shared: Shared) {
+  constructor({ health, slot, unavailableOnConnectFailure }: PoolPlan, shared: Shared) {
     const { circuit, maintenance } = health
     this.#shared = shared
     this.#poolSlot = slot
@@ -47,7 +47,7 @@ export class PoolHealth {
     this.#closed = maintenance?.enabled === true
     this.counts = this.#ejects || circuit !== undefined
     this.gated = this.#closed || circuit !== undefined
-    this.#unavailableCodes = health.unavailableOnConnectFailure ? connectCodes : []
+    this.#unavailableCodes = unavailableOnConnectFailure ? connectCodes : []
     this.#replies =
       maintenance === undefined
         ? undefined

@@ -411,8 +411,8 @@ export class PoolRuntime {
   #eligible(): boolean[] {
     // A member with weight 0 serves no traffic, so it does not count towards the pool's health.
     const health = this.plan.members.map(({ slot, weight }) => (weight === 0 ? 'disabled' : this.#shared.health(slot)))
-    const { panicThreshold, checksRole } = this.plan.health
-    const eligible = eligibleMembers(health, panicThreshold, checksRole)
+    const { checksRole } = this.plan.health
+    const eligible = eligibleMembers(health, this.plan.panicThreshold, checksRole)
     return checksRole
       ? eligible
       : withUncheckedPrimaries(this.plan.members, eligible, (at) => health[at] === 'checking')

@@ -15,14 +15,10 @@ export interface HealthPlan {
   readonly recheckMs: number
   /** Status codes of responses that are failures: low and high in turn, both inclusive. */
   readonly failing: readonly number[]
-  /** Percent; 0: never. */
-  readonly panicThreshold: number
   readonly slowStartMs: number
   /** How long a draining member keeps its connections; 0: no limit. */
   readonly drainMs: number
-  /** Whether the connections of a member are closed when its check marks it down. */
-  readonly closeOnDown: boolean
-  /** Whether they are closed when it is down because it is no longer the primary. */
+  /** Whether the connections of a member are closed when it is down because it is no longer the primary. */
   readonly closeOnDemotion: boolean
   /** The check asks for a replication role: members that are still `checking` get no traffic. */
   readonly checksRole: boolean
@@ -30,7 +26,6 @@ export interface HealthPlan {
   readonly returnPathGraceMs: number
   readonly circuit: CircuitLimits | undefined
   readonly maintenance: Maintenance | undefined
-  readonly unavailableOnConnectFailure: boolean
 }
 
 /** An ejection ends the sessions on a member, so one client's failing requests must not cause it. */
@@ -62,10 +57,8 @@ export function healthPlan(pool: Pool): HealthPlan {
           },
     recheckMs: recheckMs(pool),
     failing: rangesOf(passiveHealth?.statuses ?? defaultFailures),
-    panicThreshold: panicThreshold ?? 0,
     slowStartMs: optionalMs(slowStart),
     drainMs: optionalMs(drainTimeout),
-    closeOnDown: closeOnDown ?? false,
     // Panic mode still uses such a member.
     closeOnDemotion: closeOnDown ?? (panicThreshold ?? 0) === 0,
     checksRole: checksRole(pool),
@@ -79,7 +72,6 @@ export function healthPlan(pool: Pool): HealthPlan {
             trials: circuitBreaker.trials,
           },
     maintenance,
-    unavailableOnConnectFailure: pool.unavailableOnConnectFailure === true,
   }
 }
 

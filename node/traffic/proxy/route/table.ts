@@ -2,7 +2,7 @@
  * The RouteTable: what the workers need of a configuration document, as immutable plain data that can be posted to
  * them. `matcher.ts` chooses the route. Pure.
  */
-import type { Balance, HashOn } from '../../../config/schema/balance.ts'
+import type { HashOn } from '../../../config/schema/balance.ts'
 import type { EffectiveDocument, ExpandedMember, Listener, Pool } from '../../../config/schema/document.ts'
 import { filterSettingsOf } from '../../../config/schema/filter-settings.ts'
 import type { ErrorPage, RewriteResponse } from '../../../config/schema/http.ts'
@@ -16,6 +16,7 @@ import { filtersOf, queueOf, type FilterMemory, type FiltersPlan, type QueuePlan
 import { keepaliveOf } from './keepalive-plan.ts'
 import { layer4Of, proxyVersionOf, type Layer4Plan } from './layer4.ts'
 import { rulePlansOf } from './rule-plan.ts'
+import { simpleSettingsOf, type SimpleSettings } from './simple-settings.ts'
 import type { SourceAddress } from './source-plan.ts'
 import { listenerTlsOf, memberTlsOf, type ListenerTlsPlan, type PoolTlsPlan } from './tls-plan.ts'
 import type { HeaderEditsPlan, RoutePlan } from './plan.ts'
@@ -105,13 +106,12 @@ export interface ListenerPlan extends FeaturePlans {
   /** The sites whose guards apply to unknown hosts. */
   readonly derivedGuards: ListenerGuards | undefined
 }
-export interface PoolPlan {
+export interface PoolPlan extends Omit<SimpleSettings, 'protocol'> {
   readonly name: string
   /** Set if cookies and entries have another name for it, as after a rename. */
   readonly persistenceName?: string
   /** Index of its cursor in shared memory. */
   readonly slot: number
-  readonly balance: Balance
   /** What is hashed where `balance` is `hash`. */
   readonly hashOn: HashOn
   /** Name of the header field in lower case, or of the cookie; else empty. */
@@ -120,30 +120,20 @@ export interface PoolPlan {
   readonly hashesAddressOnly: boolean
   /** The most that a member may have of its fair share; 0: no bound. */
   readonly loadFactor: number
-  readonly dynamicWeights: boolean
-  readonly minimumMembers: number
   readonly members: readonly MemberPlan[]
   readonly connectMs: number
   readonly serverIdleMs: number
   readonly keepAliveMs: number
-  readonly retries: number
   /** 0: a member is never retried. */
   readonly retryDelayMs: number
-  /** The retry of an HTTP request may go to a backup or a later priority group. */
-  readonly retryOnBackup: boolean
   readonly maxIdle: number
   /** One of `MemberProtocol`. */
   readonly protocol: number
-  readonly rdpRoutingToken: boolean
-  readonly abortOnClose: boolean
-  readonly connectionReuse: NonNullable<Pool['connectionReuse']>
   /** Connections to members begin with a PROXY header of this version; 0: they do not. */
   readonly proxyVersion: 0 | 1 | 2
   readonly sendsTlsFacts: boolean
   /** Undefined: off. */
   readonly tcpKeepalive: Keepalive | undefined
-  /** Requests or connections to all members at once; 0: no limit. */
-  readonly maxConnections: number
   readonly queue: QueuePlan | undefined
   /** Memory of the adaptive concurrency limit, set by `../control/concurrency-limits.ts`. */
   readonly limiter?: SharedArrayBuffer
@@ -219,32 +209,24 @@ export function poolPlanOf(
   health: HealthPlan,
 ): PoolPlan {
   return {
+    ...simpleSettingsOf(pool),
     name: pool.name,
     ...(pool.persistenceName !== undefined && { persistenceName: pool.persistenceName }),
     slot,
-    balance: pool.balance,
     hashOn: pool.hash?.on ?? 'source',
     hashName: hashName(pool.hash),
     hashesAddressOnly: pool.hash?.memberKey === 'address',
     loadFactor: (pool.hash?.balanceFactor ?? 0) / 100,
-    dynamicWeights: pool.dynamicWeights ?? false,
-    minimumMembers: pool.minimumMembers ?? 1,
     members,
     connectMs: durationMs(pool.connectTimeout),
     serverIdleMs: durationMs(pool.serverIdleTimeout),
     keepAliveMs: durationMs(pool.keepAlive),
-    retries: pool.retries,
     retryDelayMs: durationMs(pool.retryDelay ?? '0s'),
-    retryOnBackup: pool.retryOnBackup !== false,
     maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
-    rdpRoutingToken: pool.rdpRoutingToken === true,
     protocol: MemberProtocol[pool.protocol ?? 'http1'],
-    abortOnClose: pool.abortOnClose === true,
-    connectionReuse: pool.connectionReuse ?? 'safe',
     proxyVersion: proxyVersionOf(pool.sendProxyProtocol),
     sendsTlsFacts: pool.sendProxyProtocol === 'v2-tls',
     tcpKeepalive: keepaliveOf(pool.tcpKeepalive),
-    maxConnections: pool.maxConnections ?? 0,
     queue: queueOf(pool),
     persistence: persistencePlan(pool),
     health,

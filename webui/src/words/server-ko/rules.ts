@@ -87,9 +87,12 @@ export const rules: Translation<typeof rulesMessages> = {
 
   natTls: '중간에서 TLS를 종료하지 않습니다.',
   natProxyProtocol: '헤더를 읽지 않습니다.',
-  natRateLimit: '`maxConnectionsPerSource`로만 클라이언트를 제한할 수 있습니다.',
+  natRateLimit: '커널은 클라이언트의 요청 빈도를 제한하지 않습니다.',
   natAccessLog: '연결이 끝나는 시점을 알 수 없습니다.',
   natUdpResponses: '응답 수를 세지 않으므로 `udpTimeout`을 사용하십시오.',
+  natSourceAddresses: '커널은 여러 출발지 주소 중에서 선택하지 않습니다.',
+  poolFieldUnused:
+    '풀 {{pool}}의 리스너가 {{traffic}}이므로 효과가 없습니다. 이 설정은 {{users}}에만 적용됩니다. 제거하십시오.',
   natPoolTls: '클라이언트가 멤버에 직접 연결합니다.',
   natSendProxyProtocol: '멤버에 헤더를 보내지 않습니다.',
   natPersistence: '`balance: hash`로 클라이언트 주소를 한 멤버에 유지할 수 있습니다.',

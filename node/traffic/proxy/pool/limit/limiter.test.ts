@@ -1,5 +1,7 @@
 /** Admission by priority in shared memory, and which part of an exchange counts. */
 import test from 'ava'
+import { Revision } from '../../../../config/revision/revision.ts'
+import { submissionErrors } from '../../../../config/submission/submission.ts'
 import { validateDocument } from '../../../../config/validate.ts'
 import { Frame } from '../../../../base/http2/frames.ts'
 import { FakeProxy, type FakeConnection } from '../../testing/fake-transport.ts'
@@ -99,14 +101,13 @@ test('a retried request counts once; a timeout is a failure, and an early cancel
 })
 
 test('bounds in the wrong order, and a pool without HTTP listeners, are rejected', (t) => {
-  const checked = validateDocument({
-    pools: [{ name: 'web', concurrencyLimit: { minimum: 9, maximum: 8 } }],
-    listeners: [{ name: 'db', protocol: 'tcp', address: '127.0.0.1', port: 80, pool: 'web' }],
-  })
-  t.deepEqual(checked.ok ? [] : checked.problems.map(({ field }) => field).toSorted(), [
-    '/pools/0/concurrencyLimit',
-    '/pools/0/concurrencyLimit/minimum',
-  ])
+  const check = (concurrencyLimit: object) =>
+    validateDocument({
+      pools: [{ name: 'web', concurrencyLimit }],
+      listeners: [{ name: 'db', protocol: 'tcp', address: '127.0.0.1', port: 80, pool: 'web' }],
+    })
+  t.like(check({ minimum: 9, maximum: 8 }), { problems: [{ field: '/pools/0/concurrencyLimit/minimum' }] })
+  t.like(submissionErrors(new Revision(check({}).document)), [{ field: '/pools/0/concurrencyLimit' }])
 })
 
 test('bug: leaving a long poll is no failure, unlike giving up on a pool that is slow or hangs', (t) => {

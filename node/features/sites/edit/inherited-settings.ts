@@ -1,5 +1,6 @@
-/** What the new servers of a site inherit from the old ones. Whatever they do not inherit is named. Pure. */
-import type { Member, Pool } from '../../../config/schema/document.ts'
+/** What the new servers of a site inherit from the old ones, by the `carryOver` annotation. Whatever they lose is named. Pure. */
+import { annotationsOf, type Annotations } from '../../../config/schema/base/parts.ts'
+import { Member, Pool } from '../../../config/schema/document.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { same } from '../../../config/values/same.ts'
 import { siteMessages } from '../messages/en.ts'
@@ -8,29 +9,19 @@ import { withOwnChecks } from './health-checks.ts'
 
 type Field = keyof Pool
 
-const checkFields: readonly Field[] = ['healthCheck', 'additionalChecks', 'minimumChecks']
-/** They describe what listens on a port, so they do not fit servers on other ports. */
-const protocolFields: readonly Field[] = ['tls', 'protocol', 'sendProxyProtocol']
+const carryOverOf = <Name extends string>(
+  fields: Readonly<Record<Name, object>>,
+): Map<Name, Annotations['carryOver']> =>
+  new Map(Object.entries<object>(fields).map(([name, schema]) => [name as Name, annotationsOf(schema).carryOver]))
 
-/** The fields of a group depend on each other, so a pool that sets one of them inherits none. */
-const groups: readonly (readonly Field[])[] = [
-  ['persistence'],
-  ['balance', 'hash'],
-  protocolFields,
-  checkFields,
-  ['passiveHealth'],
-  ['serveWhenSlow'],
-  ['panicThreshold'],
-  ['slowStart'],
-  ['drainTimeout'],
-  ['maxConnections', 'queue', 'concurrencyLimit'],
-  ['circuitBreaker'],
-  ['connectTimeout'],
-  ['serverIdleTimeout'],
-  ['retries', 'retryDelay'],
-]
+const ofPool = carryOverOf<Field>(Pool.properties)
+const ofMember = carryOverOf<keyof Member>(Member.properties)
 
-const identityFields: readonly string[] = ['name', 'description', 'members', 'discover', 'xds', 'managedBy']
+/** By their leading field. The fields of a group depend on each other, so a pool that sets one of them inherits none. */
+const groups = Map.groupBy(
+  ofPool.keys().filter((field) => typeof ofPool.get(field) !== 'string'),
+  (field) => (ofPool.get(field) as { readonly with: string } | undefined)?.with ?? field,
+)
 
 let defaults: Pool | undefined
 
@@ -46,17 +37,20 @@ function isSet(pool: Pool, field: Field): boolean {
 /** `pool` with the settings of `old` that it leaves at their defaults. */
 export function withInherited(draft: SiteDraft, pool: Pool, old: Pool): Pool {
   const ports = new Set([...old.members.map(({ port }) => port), ...(old.tls === undefined ? [] : [443])])
-  let next = pool
-  const fits = (group: readonly Field[]): boolean => {
-    if (group === protocolFields) return pool.members.every(({ port }) => ports.has(port))
-    if (group !== checkFields) return true
+  const inherits = (leader: string): boolean => !groups.get(leader)!.some((field) => isSet(pool, field)) && fits(leader)
+  const fits = (leader: string): boolean => {
+    // The settings that go with `tls` describe what listens on a port, so they do not fit servers on other ports.
+    if (leader === 'tls') return pool.members.every(({ port }) => ports.has(port))
+    if (leader !== 'healthCheck') return true
     // A check with an address of its own would still probe the old server.
     const checks = [old.healthCheck, ...(old.additionalChecks ?? [])]
-    return checks.every(({ address }) => address === undefined) && (next.tls === undefined) === (old.tls === undefined)
+    const hasSameTls = inherits('tls') || (pool.tls === undefined) === (old.tls === undefined)
+    return hasSameTls && checks.every(({ address }) => address === undefined)
   }
+  let next = pool
   const fields: Field[] = []
-  for (const group of groups) {
-    if (group.some((field) => isSet(pool, field)) || !fits(group)) continue
+  for (const [leader, group] of groups) {
+    if (!inherits(leader)) continue
     for (const field of group.filter((one) => isSet(old, one))) {
       next = { ...next, [field]: old[field] }
       fields.push(field)
@@ -72,14 +66,13 @@ export function nameLostSettings(draft: SiteDraft, pool: Pool, old: Pool): void 
     field === 'healthCheck' ? { ...one.healthCheck, host: '' } : one[field]
   const fields = (Object.keys(old) as Field[]).filter(
     (field) =>
-      !identityFields.includes(field) && isSet(old, field) && !same(comparable(old, field), comparable(pool, field)),
+      ofPool.get(field) !== 'identity' && isSet(old, field) && !same(comparable(old, field), comparable(pool, field)),
   )
   if (fields.length > 0) draft.out.warnings.push(siteMessages.lostSettings({ name: pool.name, old: old.name, fields }))
 }
 
-const memberFields = ['weight', 'maxConnections', 'checkPort'] as const
-/** They give a server a role among the others. */
-const roleFields = ['backup', 'priority', 'trackMember'] as const
+const memberFields = [...ofMember.keys()].filter((field) => ofMember.get(field) === undefined)
+const lostMemberFields = [...ofMember.keys()].filter((field) => ofMember.get(field) === 'never')
 
 /** The settings that all of `members` have in common. */
 export function commonSettings(members: readonly Member[]): Partial<Member> {
@@ -91,7 +84,7 @@ export function commonSettings(members: readonly Member[]): Partial<Member> {
 /** Warns of the settings of `members` that `commonSettings` leaves out. */
 export function nameLostMemberSettings({ out }: SiteDraft, name: string, members: readonly Member[]): void {
   const common = commonSettings(members)
-  const fields = [...memberFields, ...roleFields].filter(
+  const fields = [...memberFields, ...lostMemberFields].filter(
     (field) => !(field in common) && members.some((one) => one[field]),
   )
   if (fields.length > 0) out.warnings.push(siteMessages.lostMemberSettings({ name, fields }))
