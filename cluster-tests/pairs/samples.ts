@@ -179,6 +179,7 @@ export const withoutSample: Readonly<Record<string, string>> = {
   paths: 'selects the route',
   match: 'selects the route',
   passthrough: 'allows no other field',
+  clear: 'only changes the settings of other filters',
   requestId: 'is on in every case',
   spans: 'is on in every case',
   logRequestFields: 'only reads, for the access log',

@@ -21,6 +21,7 @@ import type {
   SessionEntriesView,
   UpgradeView,
 } from '../../node/api/contract/types.ts'
+import { withFilledDefaults } from '../../node/config/format/replaced-groups.ts'
 import { request } from '../../node/cli/core/client.ts'
 import { TestAuthority } from '../../node/traffic/proxy/testing/certificates.ts'
 import { isController } from '../../node/state/revisions/controller-changes.ts'
@@ -119,9 +120,13 @@ async function ready(node: Machine, count: number): Promise<void> {
   await readConfig(node)
 }
 
-function readConfig(node: Machine): Promise<ConfigView> {
-  return node.call('GET', '/config?consistency=linearizable')
+/** Routes, sites and paths no longer store their defaults, so a document is compared with these filled in. */
+async function readView(node: Machine, path: string): Promise<ConfigView> {
+  const view = await node.call<ConfigView>('GET', path)
+  return { ...view, document: withFilledDefaults(view.document) }
 }
+
+const readConfig = (node: Machine): Promise<ConfigView> => readView(node, '/config?consistency=linearizable')
 
 async function readStored(node: Machine): Promise<Stored> {
   await readConfig(node)
@@ -153,7 +158,7 @@ async function readPages<Item>(node: Machine, path: string, key: keyof Item): Pr
 async function readRevisions(node: Machine): Promise<object[]> {
   const revisions: object[] = []
   for (const listed of await readPages<RevisionSummary>(node, '/config/revisions', 'revision')) {
-    const whole = await node.call<ConfigView>('GET', `/config/revisions/${listed.revision}`)
+    const whole = await readView(node, `/config/revisions/${listed.revision}`)
     // One text compares much faster than thousands.
     const accessLists = whole.document.accessLists?.map((list) => ({ ...list, prefixes: list.prefixes.join() }))
     const maps = whole.document.maps?.map((map) => ({ ...map, entries: JSON.stringify(map.entries) }))

@@ -17,7 +17,7 @@ listeners:
     # The defaults suit most sites.
     compression: {}
     routes:
-      # A route's settings replace the listener's.
+      # A route inherits the fields that it does not set.
       - name: api
         paths: [/api]
         pool: web

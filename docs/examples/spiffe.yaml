@@ -26,7 +26,7 @@ listeners:
       allow: [spiffe://example.org/ns/shop/*]
       header: X-Spiffe-Id
     routes:
-      # A route's setting replaces that of the listener.
+      # A route's `allow` replaces that of the listener.
       - name: admin
         paths: [/admin]
         pool: orders

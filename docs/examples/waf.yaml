@@ -48,12 +48,12 @@ listeners:
           - { files: true, pathPattern: /pages/*/attachments }
           # Large forms are inspected in full.
           - { maxInspectedBytes: 1048576, path: /edit, method: POST, contentType: application/x-www-form-urlencoded }
-      # A route's settings replace the listener's.
+      # A route inherits the fields that it neither sets nor clears, such as `ruleSet`.
       - name: uploads
         paths: [/uploads]
         pool: shop
+        clear: [waf.exclusions]
         waf:
-          ruleSet: shop-rules
           maxInspectedBytes: 65536
           oversizedBody: partial
           maxArguments: 50
@@ -63,7 +63,7 @@ listeners:
       - name: api
         paths: [/api]
         pool: shop
-        waf: { mode: detect, ruleSet: shop-rules, paranoiaLevel: 2, anomalyThreshold: 10 }
+        waf: { mode: detect, paranoiaLevel: 2, anomalyThreshold: 10 }
       - name: static
         paths: [/static]
         pool: shop

@@ -200,7 +200,6 @@ test('nginx: cache and compression are inherited; a condition or an unknown key 
       ttl: [{ statuses: '200,404', freshFor: '10m' }, { freshFor: '0s' }],
       staleIfError: '168h',
       staleWhileRevalidate: '168h',
-      lockTimeout: '5s',
     },
     compression: { encodings: ['gzip'], types: ['text/html', 'text/css'], minBytes: 1024, gzipLevel: 5 },
   })

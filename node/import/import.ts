@@ -83,7 +83,7 @@ export function tryConvert(
 /** The importers give each route its whole setting, so it must inherit no field from its listener. */
 function withOwnGroups(result: ValidationResult): ValidationResult {
   if (!result.ok) return result
-  const converted = withoutInheritance(result.document, { hasFilledDefaults: () => true })
+  const converted = withoutInheritance(result.document)
   return converted === result.document ? result : validateDocument(converted)
 }
 

@@ -1,5 +1,7 @@
 /** What one site contributes to the expanded document. It is computed once for each version of the entry. Pure. */
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
+import { clearedBy, settingOf } from '../inheritance/inherit.ts'
+import { withCleared } from '../inheritance/write.ts'
 import type { ConfigurationDocument, Listener, Pool, Route } from '../schema/document.ts'
 import type { SiteEntry, SitePolicy } from '../schema/site.ts'
 import { restricts, unknownHost } from '../sites/derived-guards.ts'
@@ -190,7 +192,7 @@ export class ExpandedSite {
         .filter((one) => isEarly(one, position))
         .map((one) => {
           const guarded =
-            one.route.redirect !== undefined ? one : { ...one, route: { ...one.route, ...guardsOf(overtaken(one)!) } }
+            one.route.redirect !== undefined ? one : { ...one, route: withGuardsOf(overtaken(one)!, one.route) }
           return {
             position: positionOf(listener, overtaken(one)),
             rank,
@@ -224,6 +226,13 @@ export class ExpandedSite {
     siteNames.set(kept, this.entry.name)
     return kept
   }
+}
+
+/** A route with the guards of another one on its listener, and with what that one clears of them. */
+function withGuardsOf(source: Route, route: Route): Route {
+  const guards = guardsOf(source)
+  const isOfGuard = (path: string): boolean => settingOf(path) in guards
+  return withCleared({ ...route, ...guards }, (path) => !isOfGuard(path), ...clearedBy(source).filter(isOfGuard))
 }
 
 const differOnlyInServers = (a: SiteEntry, b: SiteEntry): boolean =>

@@ -54,7 +54,7 @@ const cases = {
   ],
   'the blocking rules of the listener hold again, but not its looser settings': [
     { listener: { waf: { ruleSet: 'own', paranoiaLevel: 2, failurePolicy: 'open' } }, site: { waf: {} } },
-    { site: { waf: { failurePolicy: 'closed' } } },
+    { site: { waf: { mode: 'block', failurePolicy: 'closed' } } },
   ],
   'a site still blocks below a listener that detects, without its rules and exclusions': [
     { listener: { waf: { mode: 'detect', ruleSet: 'new', exclusions: [{ rule: 1 }] } }, site: { waf: {} } },
@@ -62,10 +62,10 @@ const cases = {
   ],
   'a route gains no exclusion of its listener': [
     { listener: { waf: { exclusions: [{ rule: 1 }] } }, route: { waf: {} } },
-    { route: { waf: {}, clear: ['waf.exclusions'] } },
+    { route: { waf: { mode: 'block' }, clear: ['waf.exclusions'] } },
   ],
   'a path keeps the exclusions of its site': [
-    { site: { waf: { exclusions: [{ rule: 1 }] } }, paths: [{ path: '/a', waf: { paranoiaLevel: 2 } }] },
+    { site: { waf: { mode: 'block', exclusions: [{ rule: 1 }] } }, paths: [{ path: '/a', waf: { mode: 'block' } }] },
     {},
   ],
   'the claims of the same provider hold again': [

@@ -6,17 +6,22 @@ import { inheritedFields } from '../inheritance/fields.ts'
 import { clearedBy, inherit, settingOf, type Level } from '../inheritance/inherit.ts'
 import type { Chain } from '../inheritance/levels.ts'
 import { groupsOf, mapLevels, withoutInheritance } from '../inheritance/replacement.ts'
-import type { Tolerance } from '../inheritance/write.ts'
+import { withoutDefaults, type Tolerance } from '../inheritance/write.ts'
 import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
 import { isEnabled } from '../values/guards.ts'
 
-/** A group that lacks a default was stored during the upgrade, as its author wrote it. */
-const hasFilledDefaults = (name: string, group: Fields): boolean =>
-  Object.entries(inheritedFields[name]!.fields!).every(([key, rule]) => rule.default === undefined || key in group)
+function written(name: string, group: Fields): Fields {
+  const rule = inheritedFields[name]!
+  // A group that lacks a default was stored during the upgrade, as its author wrote it.
+  if (Object.entries(rule.fields!).some(([key, field]) => field.default !== undefined && !(key in group))) return group
+  // Most files state the mode, and a WAF that blocks must go on blocking if its listener starts to detect.
+  const mode = name === 'waf' && isEnabled(group) && { mode: group['mode'] }
+  const result = { ...mode, ...withoutDefaults(rule, group) }
+  return sameValue(result, group) ? group : result
+}
 
-export const keepingEffect = (document: Fields): Fields =>
-  withoutInheritance(document, { hasFilledDefaults, toleranceFor })
+export const keepingEffect = (document: Fields): Fields => withoutInheritance(document, { written, toleranceFor })
 
 /** 0.8.0 needs no `clear`, because it inherits nothing within a group. */
 export const withoutClear = (document: Fields): Fields =>

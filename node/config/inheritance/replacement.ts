@@ -16,11 +16,11 @@ import {
   type PathLevel,
   type SiteLevel,
 } from './levels.ts'
-import { withoutDefaults, withSetting, type Tolerance } from './write.ts'
+import { withSetting, type Tolerance } from './write.ts'
 
 export interface Conversion {
-  /** Whether the fields of a group that have their defaults were not written by its author. */
-  readonly hasFilledDefaults: (name: string, group: Fields) => boolean
+  /** A group without the defaults that its author has not written. The group itself if it has none. */
+  readonly written?: (name: string, group: Fields) => Fields
   /** The fields that a level may inherit after all. `isPolicy`: it is a site or a path. */
   readonly toleranceFor?: (level: Level, isPolicy: (level: Level) => boolean) => Tolerance
 }
@@ -110,14 +110,13 @@ export function mapLevels<Document extends LevelsOfDocument>(
 /** The document itself if no level would inherit anything. */
 export function withoutInheritance<Document extends LevelsOfDocument>(
   given: Document,
-  conversion: Conversion,
+  conversion: Conversion = {},
 ): Document {
   const document = mapLevels(given, (level, kind) =>
     groupsOf(level, kind).reduce((owner, name) => {
       const group = (owner as Fields)[name] as Fields
-      if (!conversion.hasFilledDefaults(name, group)) return owner
-      const written = withoutDefaults(inheritedFields[name]!, group)
-      return Object.keys(written).length === Object.keys(group).length ? owner : { ...owner, [name]: written }
+      const written = conversion.written?.(name, group) ?? group
+      return written === group ? owner : { ...owner, [name]: written }
     }, level),
   )
   const indexes = new Map<string, Levels>()

@@ -28,6 +28,10 @@ export function withCleared<Owner extends Level>(
   return clear.length === 0 ? without(level, 'clear') : { ...level, clear }
 }
 
+/** A route's guard as a site or path must have it. There it inherits nothing, unless it runs only once. */
+export const guardForSite = (name: string, route: Level, listener?: Level): unknown =>
+  inheritedFields[name]?.by === 'routes' ? inherit(name, [listener, route]) : (route as Fields)[name]
+
 /** A group without the fields that have their defaults. */
 export function withoutDefaults({ fields = {} }: FieldRule, group: Fields): Fields {
   const given = Object.entries(group).filter(([key, value]) => !sameValue(value, fields[key]?.default))

@@ -43,7 +43,7 @@ const ban = FilterField(
       { addsUp: true },
     ),
   },
-  'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. A route that sets one of them, or `exempt`, keeps the listener’s other thresholds. Each node counts separately. The listener’s `trustedSources`, the trusted proxies of `clientAddress`, proxies that send PROXY headers, nodes and witnesses are never banned. Automatic bans need no quorum, and reach the other nodes in about a second. With `haechi run`, only the proxy enforces bans, and they end with the process.',
+  'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. A route keeps the thresholds of the listener that it does not set. Each node counts separately. The listener’s `trustedSources`, the trusted proxies of `clientAddress`, proxies that send PROXY headers, nodes and witnesses are never banned. Automatic bans need no quorum, and reach the other nodes in about a second. With `haechi run`, only the proxy enforces bans, and they end with the process.',
   {
     guard: 'connection',
     appliesToRoutes: httpRoutes,

@@ -58,7 +58,7 @@ export const compressionSchema = {
             'Whether a busy worker sends responses uncompressed to save CPU. Above 90% load, it compresses for at most 50 of every 200 ms.',
         }),
       },
-      'Compresses responses with zstd, brotli or gzip. It adds `Vary: Accept-Encoding`, and removes Content-Length and Accept-Ranges. The ETag of a compressed response never matches in If-Range, so the client gets the whole body. A tag that the member made weak never satisfies If-Match. A worker compresses 128 responses at once, of which 64 may be event streams. A route’s value replaces the listener’s. Left out: off.',
+      'Compresses responses with zstd, brotli or gzip. It adds `Vary: Accept-Encoding`, and removes Content-Length and Accept-Ranges. The ETag of a compressed response never matches in If-Range, so the client gets the whole body. A tag that the member made weak never satisfies If-Match. A worker compresses 128 responses at once, of which 64 may be event streams. Left out: off.',
       { guard: false, inheritedBy: 'all', appliesToRoutes: contentRoutes },
     ),
   },

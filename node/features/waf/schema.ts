@@ -241,7 +241,7 @@ export const wafSchema = {
   route: {
     wafExclusions: OptionalField(
       Exclusions(
-        "WAF exclusions only for this route, in addition to those of its own or the listener's `waf`. An ambiguous path gets 400 if it would gain those of another route to the same pool.",
+        'WAF exclusions only for this route, in addition to those of its `waf`. An ambiguous path gets 400 if it would gain those of another route to the same pool.',
       ),
       { appliesToRoutes: nonRedirectRoutes },
     ),

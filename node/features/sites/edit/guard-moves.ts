@@ -1,6 +1,9 @@
 /** Finds the guards on a site's routes that its entry in `sites` can express. Pure. */
 import type { Message } from '../../../../messages/message.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
+import { inheritedFields } from '../../../config/inheritance/fields.ts'
+import { clearedBy, settingOf } from '../../../config/inheritance/inherit.ts'
+import { guardForSite } from '../../../config/inheritance/write.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePath } from '../../../config/schema/site.ts'
 import { partsOf } from '../../../config/sites/policy.ts'
@@ -47,7 +50,9 @@ interface Table {
 const fields = siteGuardNames.filter((name) => name !== 'deny')
 
 const settingsOf = (owner: Pick<Route, Field> | undefined, group: readonly Field[]): Partial<SitePath> =>
-  Object.fromEntries(group.filter((field) => isEnabled(owner?.[field])).map((field) => [field, owner![field]]))
+  Object.fromEntries(
+    group.filter((field) => isEnabled(owner?.[field])).map((field) => [field, guardForSite(field, owner!)]),
+  )
 
 const hasAny = (owner: Pick<Route, Field>, group: readonly Field[]): boolean =>
   group.some((field) => isEnabled(owner[field]))
@@ -174,6 +179,10 @@ export class SiteMoves {
       const own = routes.filter((route) => hasAny(route, group))
       // A listener's rate limit already applies beside a route's.
       if (own.length > 0 && hasAny(listener, group) && !same(group, ['rateLimit'])) return siteMessages.causeListener()
+      const inherits = (field: Field): boolean => field in inheritedFields && listener[field] !== undefined
+      if (own.length > 0 && group.some(inherits)) return siteMessages.causeListener()
+      if (own.some((route) => clearedBy(route).some((path) => group.includes(settingOf(path) as Field))))
+        return siteMessages.causeRouteOnly()
       if (own.some(({ access }) => group.includes('scripts') || (group.includes('access') && access?.limitGroup)))
         return siteMessages.causeRouteOnly()
       return (

@@ -1,4 +1,5 @@
 /** Starts and ends the maintenance of a site. Pure. */
+import { inherit } from '../../../config/inheritance/inherit.ts'
 import { ProblemList } from '../../../config/schema/complete.ts'
 import type { Route } from '../../../config/schema/document.ts'
 import { isInMaintenance, isServing } from '../../../config/schema/maintenance.ts'
@@ -18,7 +19,7 @@ export const maintainedRoutes = ({ routes }: SiteDraft): PlacedRoute[] =>
 
 /** The setting that applies, or else the one from the last time. */
 export function maintenanceOf(draft: SiteDraft): Route['maintenance'] {
-  const ofRoute = draft.main?.route.maintenance ?? draft.main?.listener.maintenance
+  const ofRoute = inherit<Route['maintenance']>('maintenance', [draft.main?.listener, draft.main?.route])
   const own = ownEntries(draft)[0]?.maintenance
   const all = [own, ...coveringEntries(draft).map(({ maintenance }) => maintenance), ofRoute]
   return all.find(isEnabled) ?? own ?? ofRoute

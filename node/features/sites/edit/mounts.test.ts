@@ -139,7 +139,11 @@ test('bug: the redirects and cookies of a mounted application stay below its pat
   const { rewrite, rewriteResponse, rewriteRedirects, paths } = expandedOf(after).listeners[0]!.routes[0]!
   const responseTo = (field: string): string | undefined => {
     const route = { name: 'r', pool: 'web', paths, rewrite, rewriteResponse, rewriteRedirects }
-    const proxy = FakeProxy.with(1, { routes: [route] }, { members: [{ name: 'a', address: '192.0.2.1', port: 8001 }] })
+    const proxy = FakeProxy.with(
+      1,
+      { routes: [route], rewriteResponse: after.listeners[0]!.rewriteResponse },
+      { members: [{ name: 'a', address: '192.0.2.1', port: 8001 }] },
+    )
     const client = proxy.client()
     client.receives('GET /blog/x HTTP/1.1\r\nHost: shop.test\r\n\r\n')
     proxy.last!.connects()

@@ -10,6 +10,11 @@ import type { MountLoss } from '../../../changes/exposure/mounts.ts'
 import { describeGuard, exampleOf } from '../../../changes/exposure/texts.ts'
 import { hasGuards } from '../../../changes/exposure/view.ts'
 import { maxNeighbors, WaysAround } from '../../../changes/exposure/ways-around.ts'
+import { inheritedFields } from '../../../config/inheritance/fields.ts'
+import { inherit } from '../../../config/inheritance/inherit.ts'
+import { shorterPaths } from '../../../config/inheritance/levels.ts'
+import { withoutDefaults } from '../../../config/inheritance/write.ts'
+import type { SettingsOf } from '../../../config/schema/filter-settings.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { unknownHost } from '../../../config/sites/derived-guards.ts'
 import { siteGuardsOf } from '../../../config/sites/policy.ts'
@@ -86,7 +91,10 @@ function policiesOf(revision: Revision, { guarded: { view, servers } }: MountLos
 }
 
 /** The parts at the paths of the mount, the shortest first. Those for a parent path land on the mount itself. */
-export function translated(parts: readonly SitePath[], { mappings: [guarded, open] }: MountLoss): SitePath[] {
+export function translated(
+  parts: readonly SitePath[],
+  { mappings: [guarded, open], guarded: { view } }: MountLoss,
+): SitePath[] {
   const moved = (path: string | undefined, from: string, to: string): string | undefined => {
     if (path === undefined) return undefined
     if (isBelow(pathKey(path), pathKey(from))) return to + prefixOf(path).slice(from.length)
@@ -97,6 +105,15 @@ export function translated(parts: readonly SitePath[], { mappings: [guarded, ope
     .flatMap((part) => {
       const path = moved(moved(part.path, guarded.path, guarded.prefix), open.prefix, open.path)
       const guards = without(siteGuardsOf(part), ...uncopied)
+      // The copy inherits from another site, so it states what the original has inherited.
+      if (guards.waf !== undefined) {
+        const waf = inherit<SettingsOf<'waf'>>('waf', [
+          view.listener,
+          ...shorterPaths({ paths: parts }, part.path),
+          part,
+        ])!
+        guards.waf = { mode: waf.mode, ...withoutDefaults(inheritedFields['waf']!, waf) }
+      }
       return path === undefined ? [] : { ...guards, path: path || '/', ...(part.except && { except: part.except }) }
     })
 }

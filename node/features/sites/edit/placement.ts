@@ -1,5 +1,8 @@
 /** What new names of a site mean for the routes that a listener has for them now. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
+import { inheritedFields } from '../../../config/inheritance/fields.ts'
+import { clearedBy, settingOf } from '../../../config/inheritance/inherit.ts'
+import { guardForSite } from '../../../config/inheritance/write.ts'
 import { yieldsToSites } from '../../../config/expansion/route-positions.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
@@ -28,6 +31,7 @@ export function* checkPlacement(
 ): Steps<Partial<Route>> {
   const { out } = draft
   const [earlier, overtaken, guards] = [new Set<Route>(), new Set<Route>(), {}]
+  const clear = new Set<string>()
   for (const host of hosts) {
     yield
     const routes = reachedRoutes(listener, host)
@@ -42,7 +46,9 @@ export function* checkPlacement(
     for (const route of routes.slice(front.length).filter(isCatchAll)) {
       if (model !== undefined && coveredHosts(route, [model]).length > 0) continue
       overtaken.add(route)
-      const own = guardsOf(route)
+      const own = Object.fromEntries(
+        Object.keys(guardsOf(route)).map((name) => [name, guardForSite(name, route, listener)]),
+      )
       const isDefaultServer = route.hosts.length > 0 && route.match?.hostRegex === '.*'
       if (isDefaultServer) continue
       if (
@@ -51,10 +57,13 @@ export function* checkPlacement(
         (model !== undefined && Object.keys(own).length > 0)
       )
         draft.skipGuard(route.name, listener.name)
-      else if (Object.keys(own).length > 0)
+      else if (Object.keys(own).length > 0) {
         out.warnings.push(
           siteMessages.copiesGuards({ route: route.name, fields: Object.keys(Object.assign(guards, own)) }),
         )
+        for (const path of clearedBy(route))
+          if (settingOf(path) in own && inheritedFields[settingOf(path)]!.by === 'all') clear.add(path)
+      }
     }
   }
   // A wildcard's route can put one of the names before a guard that holds for the others.
@@ -73,7 +82,7 @@ export function* checkPlacement(
       out.warnings.push(siteMessages.replacesRoute({ listener: listener.name, route: route.name }))
     else out.warnings.push(siteMessages.replacesPool({ listener: listener.name, pool: route.pool! }))
   warnOfRules(draft, listener, hosts)
-  return guards
+  return clear.size === 0 ? guards : { ...guards, clear: [...clear] }
 }
 
 /** Behind a route that forwards only some requests, any response or redirect refuses the rest. */

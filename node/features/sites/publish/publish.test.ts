@@ -125,7 +125,7 @@ test('a catch-all for one host does not lift another host over its guard', (t) =
   const hosts = ['shop.example.test', 'shop.other.test']
   const wildcard = { name: 'wildcard', hosts: ['*.example.test'], ...forward }
   t.is(order([wildcard, { paths: ['/admin'], ...deny }], { hosts }), refused)
-  const routes = [wildcard, { name: 'rest', waf: {}, ...forward }]
+  const routes = [wildcard, { name: 'rest', waf: { mode: 'block' }, ...forward }]
   t.like(run({ listeners: [{ ...https, routes }] }, { hosts }).stored.sites, [{ hosts, waf: { mode: 'block' } }])
 })
 
