@@ -74,7 +74,7 @@ test('nginx: bodies without a length are buffered, unless nginx would stream the
   t.like(buffering('proxy_request_buffering off;'), { bodies: undefined, maxBytes: 2 ** 20 })
   t.like(buffering('client_max_body_size 8m;'), { maxBytes: 2 ** 23, oversizedBody: undefined })
   for (const [size, maxBytes] of Object.entries({ '0': 2 ** 32, '1g': 2 ** 30, '50g': 2 ** 32 }))
-    t.like(buffering(`client_max_body_size ${size};`), { maxBytes, oversizedBody: 'reject' })
+    t.like(buffering(`client_max_body_size ${size};`), { maxBytes, oversizedBody: undefined })
   t.like(buffering('proxy_request_buffering off; proxy_http_version 1.1;'), { enabled: false })
 })
 

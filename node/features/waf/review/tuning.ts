@@ -87,13 +87,14 @@ function newPolicy({ sites }: ExpandedDocument, { hosts }: Site): SitePolicy {
 /** Settings for the whole site that change only its mode. Undefined: there are none, or other sites would get them. */
 function commonSettings(document: ExpandedDocument, site: Site): OwnWaf | undefined {
   if (site.hasOptOut || site.waf === undefined || coversOtherSites(document, site.hosts)) return undefined
-  if (uninspectedParts(site).length === 0) return { mode: 'block' }
-  // The requests that have no WAF so far get the settings of the site's main route.
+  const onlyMode = uninspectedParts(site).length === 0 ? ({ mode: 'block' } as const) : undefined
+  if (onlyMode !== undefined && site.parts.some(({ route }) => route?.waf === undefined)) return onlyMode
+  // The site gets the settings of its main route, for its exclusions and for the requests that have no WAF so far.
   const waf: OwnWaf = withoutDefaults(inheritedFields['waf']!, { ...site.waf, exclusions: exclusionsOf(site) })
   const tuningOf = (settings: WafSettings): object => without(settings, 'enabled', 'mode', 'exclusions')
   const keepsSettings = ({ listener, route, waf: old }: Part): boolean =>
     old === undefined || sameValue(tuningOf(old), tuningOf(inherit('waf', [listener, { waf }, route])!))
-  return site.parts.every(keepsSettings) ? waf : undefined
+  return site.parts.every(keepsSettings) ? waf : onlyMode
 }
 
 interface RouteChange {

@@ -148,7 +148,7 @@ test('a shared CA Secret gives other namespaces its CA, but neither its key nor 
 test('SecRuleRemoveById becomes exclusions, which the policy’s WAF does not accept', async (t) => {
   const planFor = (ids: string, controller = {}) =>
     planSite(controller, [site({ 'modsecurity-snippet': `SecRuleEngine On\r\nSecRuleRemoveById ${ids}\r\n` })])
-  const rulesOf = (result) => routeFor(result, 'https://a.test/').waf?.exclusions.map(({ rule }) => rule)
+  const rulesOf = (result) => routeFor(result, 'https://a.test/').waf?.exclusions?.map(({ rule }) => rule) ?? []
   t.deepEqual(rulesOf(await planFor('920350 "942100-942101"')), [920350, 942100, 942101])
   for (const ids of ['', 'all', '5-1', '1-999999999', '1-200 301-500']) t.is(states(await planFor(ids)), 'refused', ids)
   const strict = await planFor('920350', { policy: { waf: {} } })
