@@ -1,5 +1,6 @@
 /** The importers translate TLS versions and ciphers, PROXY headers with TLS details, and request buffering. */
 import test from 'ava'
+import { inherit } from '../config/inheritance/inherit.ts'
 import { validateDocument } from '../config/validate.ts'
 import { convert } from './import.ts'
 
@@ -70,11 +71,11 @@ test('nginx: TLS 1.0 is imported only where it is in use', (t) => {
 })
 
 test('nginx: bodies without a length are buffered, unless nginx would stream them', (t) => {
-  const buffering = (lines: string) => nginx(lines).listener.routes.at(-1)!.requestBuffering
-  t.like(buffering('proxy_request_buffering off;'), { bodies: undefined, maxBytes: 2 ** 20 })
-  t.like(buffering('client_max_body_size 8m;'), { maxBytes: 2 ** 23, oversizedBody: undefined })
+  const buffering = (lines: string) => inherit('requestBuffering', [nginx(lines).listener.routes.at(-1)])
+  t.like(buffering('proxy_request_buffering off;'), { bodies: 'without-length', maxBytes: 2 ** 20 })
+  t.like(buffering('client_max_body_size 8m;'), { maxBytes: 2 ** 23, oversizedBody: 'reject' })
   for (const [size, maxBytes] of Object.entries({ '0': 2 ** 32, '1g': 2 ** 30, '50g': 2 ** 32 }))
-    t.like(buffering(`client_max_body_size ${size};`), { maxBytes, oversizedBody: undefined })
+    t.like(buffering(`client_max_body_size ${size};`), { maxBytes, oversizedBody: 'reject' })
   t.like(buffering('proxy_request_buffering off; proxy_http_version 1.1;'), { enabled: false })
 })
 

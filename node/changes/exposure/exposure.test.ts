@@ -101,7 +101,7 @@ test('bug: old servers behind a default pool lose no guard of a moved site witho
 test('bug: weaker WAF settings are a hard effect, and stricter ones are none', (t) => {
   for (const [strict, weak] of [
     [{}, { anomalyThreshold: 10_000 }],
-    [{ paranoiaLevel: 2 }, {}],
+    [{ paranoiaLevel: 2 }, { paranoiaLevel: 1 }],
     [{}, { failurePolicy: 'open' }],
     [{}, { oversizedBody: 'partial' }],
     [{ oversizedBody: 'partial' }, { oversizedBody: 'partial', maxInspectedBytes: 1024 }],
