@@ -96,7 +96,7 @@ function* findWarnings(document: ExpandedDocument): Steps<Problem[]> {
     if (name !== undefined) warn(`/pools/${at}/xds`, xdsMessages.bypassed({ name }))
     // Many members may have the same field.
     const byLabel = Map.groupBy(unusedPoolFields(pool, ['xds']), ({ label }) => label)
-    for (const key of byLabel.values().map(([first]) => first!.pointer))
+    for (const key of [...byLabel.values()].map(([first]) => first!.pointer))
       warn(`/pools/${at}/${key}`, key === 'tls' ? xdsMessages.ownTls() : xdsMessages.proxyOnly())
     yield
   }

@@ -19,7 +19,7 @@ const ofMember = carryOverOf<keyof Member>(Member.properties)
 
 /** By their leading field. The fields of a group depend on each other, so a pool that sets one of them inherits none. */
 const groups = Map.groupBy(
-  ofPool.keys().filter((field) => typeof ofPool.get(field) !== 'string'),
+  [...ofPool.keys()].filter((field) => typeof ofPool.get(field) !== 'string'),
   (field) => (ofPool.get(field) as { readonly with: string } | undefined)?.with ?? field,
 )
 
