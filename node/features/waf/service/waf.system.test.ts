@@ -55,7 +55,7 @@ test.after.always(async () => {
   member.close()
 })
 
-/** Routes by name, at `/NAME`. The time limit allows for a stalled machine unless a test sets its own. */
+/** Routes by name, at `/NAME`, which inherit nothing. The time limit allows for a stalled machine unless a test sets its own. */
 async function configure(waf: object, routes: Record<string, object> = {}, wafEngine: object = {}): Promise<void> {
   const settings = (own: object): object => ({ inspectionTimeout: '60s', ...own })
   const listener = {
@@ -66,6 +66,7 @@ async function configure(waf: object, routes: Record<string, object> = {}, wafEn
       paths: [`/${name}`],
       pool: 'web',
       waf: settings(own),
+      clear: Object.keys(waf).map((field) => `waf.${field}`),
     })),
   }
   const document = proxy.test.document([(member.address() as AddressInfo).port], { listener }) as object

@@ -71,7 +71,8 @@ test('a route can tighten the policy, but not weaken it', (t) => {
     { waf: { enabled: false }, maxRequestBodyBytes: 101 },
   ]
   t.like(withPolicy({ listeners: [{ name: 'a', protocol: 'https', routes }] }, policy).listeners[0].routes, [
-    { waf: { mode: 'block', paranoiaLevel: 2 }, maxRequestBodyBytes: 10 },
+    // It inherits the policy's paranoia level.
+    { waf: { mode: 'block', paranoiaLevel: undefined }, maxRequestBodyBytes: 10 },
     { waf: undefined, maxRequestBodyBytes: 100 },
   ])
   t.deepEqual(
