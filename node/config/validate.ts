@@ -17,6 +17,7 @@ import { recordChangedRoutes, recordUnchangedParts } from './rules/changed-route
 import type { Expansion } from './expansion/expand.ts'
 import { distinctProblems, inStored } from './expansion/origins.ts'
 import { checkClear } from './rules/clear.ts'
+import { withoutInheritedProblems } from './rules/inherited-problems.ts'
 import { checkSiteRouting } from './rules/site-routing.ts'
 import { shortSite } from './typed-sites.ts'
 import { Revision } from './revision/revision.ts'
@@ -88,7 +89,11 @@ export function* checkSteps(value: unknown, known?: Revision): Steps<CheckResult
   checkClear(document, out)
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   yield* checkExpanded(expansion, before?.document, text, out)
-  if (out.problems.length > 0) return { ok: false, problems: distinctProblems(inStored(expansion, out.problems)) }
+  if (out.problems.length > 0)
+    return {
+      ok: false,
+      problems: withoutInheritedProblems(document, distinctProblems(inStored(expansion, out.problems))),
+    }
   if (known !== undefined) validated.add(document)
   return (slot.result = { ok: true, document, text })
 }

@@ -611,7 +611,7 @@ test('CORS: preflights come before authentication, and only allowed origins get 
 
 test('CORS: the headers replace those of the member, and are on 401 and 429', async (t) => {
   const routes = [
-    { name: 'any', paths: ['/any'], pool: 'web', cors: { origins: ['*'] } },
+    { name: 'any', paths: ['/any'], pool: 'web', cors: { origins: ['*'], exposeHeaders: [] } },
     { name: 'limited', paths: ['/limited'], pool: 'web', rateLimit: { requests: 1, per: '1h' } },
   ]
   const { send } = start(t, hmacProvider, { cors: { origins: ['https://a.test'], exposeHeaders: ['X-A'] }, routes })

@@ -1,6 +1,7 @@
 /** What Ingresses that were written for ingress-nginx rely on: solvers, defaults, sharing and snippets. */
 import { inspect } from 'node:util'
 import test from 'ava'
+import { inherit } from '../../../../config/inheritance/inherit.ts'
 import { gateway, planOf, route as gatewayRoute } from '../gateway/testing/objects.ts'
 import { annotated, documentOf, ingress, responses, summary } from '../plan/testing/plans.ts'
 import { basic, planSite, routeFor, tls } from '../plan/testing/sites.ts'
@@ -225,7 +226,8 @@ test('bug: the profile never streams a body without a length, whatever proxy-bod
     const result = await planSite(profile, [site({ 'proxy-body-size': size })])
     t.is(inspect(result, { depth: 6 }).includes('gets 413 above'), mebibytes === 4096, size)
     t.like(
-      routeFor(result, 'https://a.test/').requestBuffering ?? result.document.listeners[1]!.requestBuffering,
+      inherit('requestBuffering', [routeFor(result, 'https://a.test/')]) ??
+        result.document.listeners[1]!.requestBuffering,
       expected,
       size,
     )
