@@ -21,7 +21,7 @@ import { median, verdict } from './proxy/figures.ts'
 import { atOnce } from '../../node/base/slices/steps.ts'
 import { KeptFilterMemory } from '../../node/traffic/proxy/control/filter-memory.ts'
 import { TableCompiler } from '../../node/traffic/proxy/route/compiler.ts'
-import { expandedOf, revisionOf } from '../../node/config/testing/revisions.ts'
+import { expandedOf } from '../../node/config/testing/revisions.ts'
 
 const { values } = parseArgs({ options: { scale: { type: 'string', default: '1' }, layout: { type: 'string' } } })
 const size = siteSize(Number(values.scale))
@@ -113,7 +113,7 @@ async function measure(layout: string, directory: string): Promise<Record<string
       compile()
       const { user, system } = process.threadCpuUsage(start)
       times.push((user + system) / 1000)
-      const known = revisionOf(before).expansion.sites
+      const known = node.state().active.next(before).expansion.sites
       const expanded = [...node.state().active.expansion.sites].filter(
         ([key, one]) => one.site !== known.get(key)!.site,
       )
