@@ -22,6 +22,7 @@ import { atOnce } from '../../node/base/slices/steps.ts'
 import { KeptFilterMemory } from '../../node/traffic/proxy/control/filter-memory.ts'
 import { TableCompiler } from '../../node/traffic/proxy/route/compiler.ts'
 import { expandedOf } from '../../node/config/testing/revisions.ts'
+import type { Revision } from '../../node/config/revision/revision.ts'
 
 const { values } = parseArgs({ options: { scale: { type: 'string', default: '1' }, layout: { type: 'string' } } })
 const size = siteSize(Number(values.scale))
@@ -38,24 +39,24 @@ const withEntry = (document: Document, site: number, fields: object): Document =
 })
 const isInRoutes = ({ pools }: Document): boolean => pools.length > 0
 
-const changes: Record<string, (document: Document, site: number) => Request> = {
-  'a weight, as a pool': (document, site) => {
-    const pool = expandedOf(document).pools[site]!
+const changes: Record<string, (active: Revision, site: number) => Request> = {
+  'a weight, as a pool': ({ expanded }, site) => {
+    const pool = expanded.pools[site]!
     return ['PUT', `/pools/${pool.name}`, { ...pool, members: weighted(pool.members) }]
   },
-  'a weight, as a part': (document, site) => {
+  'a weight, as a part': ({ stored: document }, site) => {
     const [pool, entry] = [document.pools[site], document.sites![site]!]
     const part = pool
       ? { pools: [{ ...pool, members: weighted(pool.members) }] }
       : { sites: [{ ...entry, servers: weighted(entry.servers!) }] }
     return ['PATCH', '/config', part]
   },
-  'a guard': (document, site) => [
+  'a guard': ({ stored: document }, site) => [
     'PUT',
     `/site-policies/site-${site}`,
     { ...document.sites![site], maxRequestBodyBytes: 1e6 },
   ],
-  'a path, in the whole document': (document, site) => {
+  'a path, in the whole document': ({ stored: document }, site) => {
     const pool = poolName(site + 1)
     if (!isInRoutes(document)) return ['PUT', '/config', withEntry(document, site, { paths: [{ path: '/api', pool }] })]
     const [listener] = document.listeners
@@ -105,7 +106,7 @@ async function measure(layout: string, directory: string): Promise<Record<string
   for (const [name, change] of Object.entries(changes)) {
     const times: number[] = []
     while (times.length < rounds) {
-      const before = node.state().document
+      const before = node.state().active
       const [method, path, body] = change(before, (site += 2))
       const text = JSON.stringify(body)
       const start = process.threadCpuUsage()
@@ -113,7 +114,7 @@ async function measure(layout: string, directory: string): Promise<Record<string
       compile()
       const { user, system } = process.threadCpuUsage(start)
       times.push((user + system) / 1000)
-      const known = node.state().active.next(before).expansion.sites
+      const known = before.expansion.sites
       const expanded = [...node.state().active.expansion.sites].filter(
         ([key, one]) => one.site !== known.get(key)!.site,
       )

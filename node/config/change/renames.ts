@@ -136,9 +136,11 @@ export function mergedPools(
   after: ExpandedDocument,
   former: ReadonlyMap<string, Pool>,
 ): Map<string, Pool[]> {
+  const merged = new Map<string, Pool[]>()
+  // Most changes remove no pool.
+  if (before.pools.every(({ name }, at) => name === after.pools[at]?.name)) return merged
   const continued = new Set([...after.pools, ...former.values()].map(({ name }) => name))
   const gone = before.pools.filter(({ name, persistence }) => persistence?.type === 'cookie' && !continued.has(name))
-  const merged = new Map<string, Pool[]>()
   if (gone.length === 0) return merged
   const places = new Places(before)
   const successors = new Map([...former].map(([name, old]) => [old.name, name]))
