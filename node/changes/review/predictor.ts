@@ -21,16 +21,9 @@ import type { Assessment, AssessmentContext, Doubt, Judge, Reply } from './model
 import type { Chance, Limit, Outcome, Prediction } from './model/prediction.ts'
 import { hasName, type SampledRequest } from './model/request.ts'
 import { doubtsOfLayer, ownerOfLayer } from './site-layers.ts'
-import {
-  bodyLimitOf,
-  isCountedByGroup,
-  layerOf,
-  positionOf,
-  specificityOf,
-  type AppliedFilter,
-} from '../../config/filters/resolve.ts'
+import { bodyLimitOf, layerOf, positionOf, specificityOf, type AppliedFilter } from '../../config/filters/resolve.ts'
 import { bodyLimitGuard, rateLimitGuard } from '../../traffic/proxy/guards/core-guards.ts'
-import type { GuardClient, RequestFacts } from '../../traffic/proxy/guards/guard.ts'
+import { oncePerGroup, type GuardClient, type RequestFacts } from '../../traffic/proxy/guards/guard.ts'
 import { groupBucketsOf } from '../../traffic/proxy/route/filter-plan.ts'
 
 export interface PredictorContext extends AssessmentContext {
@@ -236,8 +229,8 @@ export class Predictor {
 
   /** A request that is routed again counts once against each limit. */
   #addLimit(filter: AppliedFilter<'rateLimit'>, pass: Pass, { client }: Facts, limits: Limit[]): void {
-    const decide = rateLimitGuard.prepare(filter, this.#walker.guardContextOf(pass))
-    if (decide(client) === 'admit' || isCountedByGroup(filter, pass.filters, pass.layers)) return
+    const decide = oncePerGroup(rateLimitGuard, filter, pass, this.#walker.guardContextOf(pass))
+    if (decide(client) === 'admit') return
     const { settings, access, owner } = filter
     const layer = layerOf(filter)
     const cause = reviewMessages.rateLimit({

@@ -178,20 +178,29 @@ export const filtersNamed = <Name extends SettingName>(
 export const bodyLimitOf = (filters: readonly AppliedFilter[]): AppliedFilter<'maxRequestBodyBytes'> | undefined =>
   filtersNamed(filters, 'maxRequestBodyBytes').sort((a, b) => a.settings - b.settings)[0]
 
-/** Whether the route, or an earlier layer, counts the same requests against the same limit of a `limitGroup`. */
-export function isCountedByGroup(
-  filter: AppliedFilter<'rateLimit' | 'access'>,
+/** The body limit of a route, or else of its listener. 0: there is none. */
+export const routeBodyLimitOf = (listener: FilterOwner, route: FilterOwner | undefined): number =>
+  resolveFilter('maxRequestBodyBytes', listener, route, [])[0]?.settings ?? 0
+
+/**
+ * The limits that share their counters with `filter` by a `limitGroup`, and take precedence over it. A request counts
+ * once: against the lowest limit from which its client is not exempt, and among equal ones against the route's or the
+ * earliest layer's.
+ */
+export function precedingInGroup<Name extends 'rateLimit' | 'access'>(
+  filter: AppliedFilter<Name>,
   filters: readonly AppliedFilter[],
   layers: readonly Layer[],
-): boolean {
-  const layer = layerOf(filter)
-  if (layer === undefined || filter.access?.limitGroup === undefined) return false
-  const countOf = ({ name, settings, access }: AppliedFilter): unknown => [
-    access?.limitGroup,
-    access?.limitExempt,
-    name === 'access' ? access?.maxRequestsPerSource : settings,
-  ]
-  return filtersNamed(filters, filter.name)
-    .filter(({ owner }) => typeof owner === 'string' || layers.indexOf(owner) < layers.indexOf(layer))
-    .some((other) => same(countOf(other), countOf(filter)))
+): AppliedFilter<Name>[] {
+  const group = filter.access?.limitGroup
+  if (group === undefined) return []
+  const orderOf = ({ owner }: AppliedFilter): number => (typeof owner === 'string' ? -1 : layers.indexOf(owner))
+  const maxOf = ({ access }: AppliedFilter): number => access?.maxRequestsPerSource ?? Infinity
+  const precedes = (other: AppliedFilter): boolean => {
+    const isEarlier = orderOf(other) < orderOf(filter)
+    // Only equal rate limits share their buckets.
+    if (filter.name === 'rateLimit') return isEarlier && same(other.settings, filter.settings)
+    return maxOf(other) === maxOf(filter) ? isEarlier : maxOf(other) < maxOf(filter)
+  }
+  return filtersNamed(filters, filter.name).filter((other) => other.access?.limitGroup === group && precedes(other))
 }

@@ -1,13 +1,14 @@
 /** Refuses requests by client address, client certificate, and the number of the client's concurrent requests. */
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { guardContextOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { oncePerGroup } from '../../../traffic/proxy/guards/guard.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import { Verdict, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import { recheckAfterMs } from '../../../traffic/proxy/shared/other-nodes.ts'
 import { certificateCheck } from './certificate.ts'
 import { hasPassed, type GuardFilterFactory } from '../../../traffic/proxy/filters/core/layers.ts'
-import { isCountedByGroup, layerOf } from '../../../config/filters/resolve.ts'
+import { layerOf } from '../../../config/filters/resolve.ts'
 import { addressGuard, concurrencyGuard } from '../guard.ts'
 
 /** Where a request is counted in the table of connections per client. */
@@ -19,8 +20,7 @@ export const access: GuardFilterFactory<'access'> = (context, guard) => {
   const { settings } = guard
   const layer = layerOf(guard)
   const { admission } = context.listener
-  const isCounted = isCountedByGroup(guard, context.applied, context.policy?.layers ?? [])
-  const max = isCounted ? undefined : settings.maxRequestsPerSource
+  const max = settings.maxRequestsPerSource
   const rule = ruleOf(context, 'access', [
     'allowSources',
     'denySources',
@@ -32,7 +32,8 @@ export const access: GuardFilterFactory<'access'> = (context, guard) => {
   const scope = Buffer.from(settings.limitGroup ?? rule.setting)
   const guardContext = guardContextOf(context, guard)
   const decideByAddress = addressGuard.prepare(guard, guardContext)
-  const decideByCount = concurrencyGuard.prepare(guard, guardContext)
+  const pass = { filters: context.applied, layers: context.policy?.layers ?? [] }
+  const decideByCount = oncePerGroup(concurrencyGuard, guard, pass, guardContext)
   const checkCertificate = certificateCheck(guard, guardContext)
   const checkClient = (exchange: FilterExchange): ErrorCode | '' => {
     if (decideByAddress(exchange.client) === 'refuse') return 'address-denied'

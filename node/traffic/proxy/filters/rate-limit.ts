@@ -15,9 +15,9 @@ import { layerPlanOf } from '../route/site-table.ts'
 import { errorPagesOf } from '../http/error-pages.ts'
 import { limitOf, type Limit } from '../runtime/admission.ts'
 import { cancelDelay, delayRequest } from './rate-delay.ts'
-import { filtersNamed, isCountedByGroup, type Owner } from '../../../config/filters/resolve.ts'
+import { filtersNamed, type Owner } from '../../../config/filters/resolve.ts'
 import { rateLimitGuard } from '../guards/core-guards.ts'
-import type { Decide } from '../guards/guard.ts'
+import { oncePerGroup, type Decide } from '../guards/guard.ts'
 
 interface OwnedLimit {
   readonly limit: Limit
@@ -32,13 +32,12 @@ function limitsOf(context: FilterContext): OwnedLimit[] {
     if (typeof owner === 'object') return limitOf(layerPlanOf(owner).rate)
     return admission.requestLimit(owner === 'route' ? plan.routes.indexOf(route!) : -1)
   }
-  return filtersNamed(applied, 'rateLimit')
-    .filter((filter) => !isCountedByGroup(filter, applied, policy?.layers ?? []))
-    .map((filter) => ({
-      limit: limitFor(filter.owner)!,
-      owner: filter.owner,
-      decide: rateLimitGuard.prepare(filter, guardContextOf(context, filter)),
-    }))
+  const pass = { filters: applied, layers: policy?.layers ?? [] }
+  return filtersNamed(applied, 'rateLimit').map((filter) => ({
+    limit: limitFor(filter.owner)!,
+    owner: filter.owner,
+    decide: oncePerGroup(rateLimitGuard, filter, pass, guardContextOf(context, filter)),
+  }))
 }
 
 export const rateLimit: FilterFactory = (context) => {

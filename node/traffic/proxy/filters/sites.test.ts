@@ -147,6 +147,25 @@ test('a site and a route in one limit group count a request once', (t) => {
   t.is(start(limits, { routes: [route('a', limits)] }).statuses('/a / /'), 'ok ok 429')
 })
 
+test('bug: a rate limit of a group counts a request once, although the site and the route exempt different clients', (t) => {
+  const limited = (exempt: string) => ({ rateLimit: hourly(2), access: { limitGroup: 'one', limitExempt: [exempt] } })
+  const { statuses } = start(limited(office), { routes: [route('a', limited('10.0.0.8'))] })
+  for (const from of ['192.0.2.1', office, '10.0.0.8']) t.is(statuses('/a /a /a', { from }), 'ok ok 429', from)
+})
+
+test('bug: a request counts once against the lowest `maxRequestsPerSource` of its group', (t) => {
+  const limited = (access: object) => ({ access: { limitGroup: 'one', maxRequestsPerSource: 2, ...access } })
+  const admitted = (ofSite: object, ofRoute: object, from = '192.0.2.1'): number => {
+    const { proxy, send } = start(limited(ofSite), { routes: [route('a', limited(ofRoute))] })
+    for (let i = 0; i < 5; i++) send('/a', { from })
+    return proxy.connections.length
+  }
+  t.is(admitted({ limitExempt: [office] }, {}), 2)
+  t.is(admitted({ maxRequestsPerSource: 3 }, {}), 2)
+  t.is(admitted({}, { maxRequestsPerSource: 3 }), 2)
+  t.is(admitted({ limitExempt: [office] }, { maxRequestsPerSource: 3 }, office), 3)
+})
+
 test('a limit with scope cluster is charged with the usage of other nodes', (t) => {
   const { proxy, statuses } = start({ rateLimit: { ...hourly(5), scope: 'cluster' } })
   const { clusterRates, channels } = proxy.runtime
@@ -206,9 +225,9 @@ test('header edits nest from the listener to the path, and unknown hosts get non
   t.notRegex(respond(), /site|path/)
 })
 
-test('CORS and response rewrites of a site apply unless the route has its own', (t) => {
+test('CORS and response rewrites of a site apply unless the route turns them off', (t) => {
   const rewriteResponse = { location: [{ from: '/inner', to: '/outer' }] }
-  const routes = [route('a', { cors: { enabled: false }, rewriteResponse: {} })]
+  const routes = [route('a', { cors: { enabled: false }, clear: ['rewriteResponse'] })]
   const { send, respond } = start({ cors: { origins: ['*'] }, rewriteResponse }, { routes })
   for (const target of ['/', '/a']) {
     const client = send(target, { fields: 'Origin: https://other.test\r\n' })

@@ -1,6 +1,7 @@
 /** What every guard exports, and the parts that their decisions and comparisons share. See `README.md`. Pure. */
-import type { AppliedFilter, SettingName } from '../../../config/filters/resolve.ts'
+import { precedingInGroup, type AppliedFilter, type SettingName } from '../../../config/filters/resolve.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { Layer } from '../../../config/sites/policy.ts'
 import type { Locator } from '../geo/locator.ts'
 import type { AddressSetData } from '../shared/address-set.ts'
 import { compiledSets, isInSets } from './address-lists.ts'
@@ -49,6 +50,22 @@ export function exempting(networks: readonly string[] | undefined, otherwise: De
   const sets = compiledSets(networks)
   if (sets.length === 0) return () => otherwise
   return ({ addressText }) => (isInSets(sets, addressText) ? 'admit' : otherwise)
+}
+
+/** The decision of a limit. It also admits the clients that another limit of its `limitGroup` counts. */
+export function oncePerGroup<Name extends 'rateLimit' | 'access'>(
+  guard: Guard<Name>,
+  filter: AppliedFilter<Name>,
+  { filters, layers }: { readonly filters: readonly AppliedFilter[]; readonly layers: readonly Layer[] },
+  context: GuardContext,
+): Decide {
+  const decide = guard.prepare(filter, context)
+  const others = precedingInGroup(filter, filters, layers).map((other) => guard.prepare(other, context))
+  if (others.length === 0) return decide
+  return (client) => {
+    for (let i = 0; i < others.length; i++) if (others[i]!(client) !== 'admit') return 'admit'
+    return decide(client)
+  }
 }
 
 /**

@@ -118,16 +118,35 @@ test('bug: no spelling of a path takes a client through the `authExempt` of anot
   t.is(send(proxy, '/api/admin%2Fusers'), '400')
 })
 
-test('a spelling may lead to a route whose address list is stricter, but not to one whose list is wider', (t) => {
-  const through = (own: string[], other: string[]): string =>
-    send(
-      proxyWith([
-        { ...items, access: { allowSources: own } },
-        { paths: ['/api/admin'], pool: 'web', access: { allowSources: other } },
-      ]),
-      '/api/admin%2Fusers',
-    )
-  const [office, both] = [['192.0.2.0/24'], ['192.0.2.0/24', '10.0.0.0/8']]
-  t.is(through(office, both), '/api/admin%2Fusers')
-  t.is(through(both, office), '400')
+/** Sends a path that takes the first route, and that some servers read as a path of the second. */
+function sendAmbiguous(first: object, second: object, listener: object = {}): string {
+  const routes = [
+    { ...items, ...first },
+    { paths: ['/api/admin'], pool: 'web', ...second },
+  ]
+  return send(proxyWith(routes, listener), '/api/admin%2Fusers')
+}
+
+test('an ambiguous path gets 400 unless its route has the same guards as that of the other reading', (t) => {
+  const office = { access: { allowSources: ['192.0.2.0/24'] } }
+  const both = { access: { allowSources: ['192.0.2.0/24', '10.0.0.0/8'] } }
+  t.is(sendAmbiguous(office, office), '/api/admin%2Fusers')
+  t.is(sendAmbiguous(both, office), '400')
+  t.is(sendAmbiguous(office, both), '400')
+})
+
+test('bug: a route with a lower threshold and its own counters gives an ambiguous path no further requests', (t) => {
+  t.is(sendAmbiguous({ ban: { requests: 9 } }, {}, { ban: { requests: 10 } }), '400')
+  t.is(sendAmbiguous({ challenge: { requests: 9 } }, { challenge: { requests: 10 } }), '400')
+  t.is(sendAmbiguous({ access: { maxRequestsPerSource: 1 } }, { access: { maxRequestsPerSource: 2 } }), '400')
+})
+
+test('bug: an ambiguous path does not get the higher WAF body limit of another route', (t) => {
+  t.is(sendAmbiguous({ waf: { maxInspectedBytes: 1_000_000 } }, {}, { waf: { mode: 'block' } }), '400')
+})
+
+test('an ambiguous path passes if the other route only repeats a guard of the listener', (t) => {
+  const guard = { access: { allowSources: ['192.0.2.0/24'], denySources: ['10.0.0.0/8'] } }
+  t.is(sendAmbiguous({}, guard, guard), '/api/admin%2Fusers')
+  t.is(sendAmbiguous(guard, {}, guard), '/api/admin%2Fusers')
 })

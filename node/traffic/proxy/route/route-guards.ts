@@ -1,5 +1,11 @@
 /** Compares the guards of routes, for a path whose different readings match different routes. Pure. */
-import { resolveFilter, type AppliedFilter, type FilterOwner } from '../../../config/filters/resolve.ts'
+import {
+  filtersNamed,
+  resolveFilter,
+  routeBodyLimitOf,
+  type AppliedFilter,
+  type FilterOwner,
+} from '../../../config/filters/resolve.ts'
 import { guardNames, isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import type { ListenerDefaults, RoutePlan } from './plan.ts'
@@ -42,24 +48,38 @@ export function skipsGuard(
   if (isDenyRoute(other)) return true
   if (hasRefusingRule(other?.rules) && !same(other?.rules, chosen?.rules)) return true
   if (hasRefusingRule(other?.responseRules) && !same(other?.responseRules, chosen?.responseRules)) return true
-  return guardNames.some((name) => {
-    // `clientAddress` is the same for all routes. The body limit depends on the request: see `skipsLimit`.
-    if (name === 'clientAddress' || name === 'maxRequestBodyBytes') return false
-    const required = guardsOf(name, other, listener)
-    if (required.length === 0) return false
-    const passed = guardsOf(name, chosen, listener)
-    return required.some((guard) => !passed.some((one) => weakenedFields(guard, one).length === 0))
-  })
+  const passed = guardsOf(chosen, listener)
+  return guardsOf(other, listener).some((required) => !passed.some((one) => replaces(one, required)))
 }
 
+/**
+ * Whether passing one guard is as good as passing `required`. A stricter setting is not enough, because a comparison
+ * cannot see that it has counters of its own. `skipsLimit` checks the buckets of rate limits, and scripts have none.
+ */
+function replaces(passed: AppliedFilter<GuardName>, required: AppliedFilter<GuardName>): boolean {
+  const { name, owner, settings, access } = required
+  if (passed.name !== name) return false
+  if (passed.settings === settings && passed.access === access) return true
+  if (weakenedFields(required, passed).length > 0) return false
+  if (name === 'rateLimit' || name === 'scripts') return true
+  return (owner === 'listener' && passed.owner === owner) || same(passed.settings, settings)
+}
+
+/** `clientAddress` is the same for all routes. The body limit depends on the request: see `skipsLimit`. */
+const comparedNames = guardNames.filter((name) => name !== 'clientAddress' && name !== 'maxRequestBodyBytes')
+
+const unset = {}
+/** By the listener's settings and the route, because each request with an ambiguous path needs them. */
+const resolved = new WeakMap<object, WeakMap<object, readonly AppliedFilter<GuardName>[]>>()
+
 /** Without those of sites and paths, which hold for every reading of a path, and without the listener's rate limit. */
-function guardsOf<Name extends GuardName>(
-  name: Name,
-  route: RoutePlan | undefined,
-  listener: FilterOwner = {},
-): AppliedFilter<Name>[] {
-  const own = route?.rateLimit === undefined ? route?.settings : { ...route.settings, rateLimit: route.rateLimit }
-  return resolveFilter(name, listener, own, [])
+function guardsOf(route: RoutePlan | undefined, listener: FilterOwner = unset): readonly AppliedFilter<GuardName>[] {
+  return resolved
+    .getOrInsertComputed(listener, () => new WeakMap())
+    .getOrInsertComputed(route ?? unset, () => {
+      const own = route && { ...route.settings, rateLimit: route.rateLimit }
+      return comparedNames.flatMap((name) => resolveFilter<GuardName>(name, listener, own, []))
+    })
 }
 
 /**
@@ -75,12 +95,11 @@ export function skipsLimit(
 ): boolean {
   if (alwaysReplies(chosen)) return false
   const ofListener = { maxRequestBodyBytes: listener.maxRequestBodyBytes }
-  const bodyLimitOf = (route?: RoutePlan): number =>
-    resolveFilter('maxRequestBodyBytes', ofListener, route, [])[0]?.settings ?? Infinity
+  const bodyLimitOf = (route?: RoutePlan): number => routeBodyLimitOf(ofListener, route) || Infinity
   if (Math.min(bodyBytes, bodyLimitOf(chosen)) > bodyLimitOf(other)) return true
   if (other?.rateLimit === undefined) return false
   const bucketsOf = (route: RoutePlan): unknown => {
-    const group = guardsOf('rateLimit', route, listener.settings)[0]?.access?.limitGroup
+    const group = filtersNamed(guardsOf(route, listener.settings), 'rateLimit')[0]?.access?.limitGroup
     return group === undefined ? route.name : [group, route.rateLimit]
   }
   return !same(bucketsOf(chosen), bucketsOf(other))
@@ -90,8 +109,8 @@ export function skipsLimit(
 export function gainsExclusions(chosen: RoutePlan, other: RoutePlan | undefined, listener: ListenerDefaults): boolean {
   const { wafExclusions } = chosen
   if (wafExclusions === undefined) return false
-  if (guardsOf('waf', other, listener.settings).length === 0 && !listener.siteNeeds?.filters.includes('waf'))
-    return false
+  const hasWaf = guardsOf(other, listener.settings).some(({ name }) => name === 'waf')
+  if (!hasWaf && !listener.siteNeeds?.filters.includes('waf')) return false
   return !same(wafExclusions, other?.wafExclusions) && sharesBackend(chosen, other, listener)
 }
 
