@@ -8,7 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { inputCount } from '../../testing/input-count.ts'
 import { atOnce } from '../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
-import { siteGuardNames } from '../config/values/guards.ts'
+import { routeHostCovers } from '../config/values/host-patterns.ts'
 import { AuthService } from '../features/auth/service/service.ts'
 import { testContext } from '../services/testing/context.ts'
 import { ServiceChannels } from '../traffic/proxy/control/channels.ts'
@@ -20,6 +20,7 @@ import { HttpClient } from '../traffic/proxy/http1/client.ts'
 import { GuardDraws, type GuardedRequest } from '../traffic/proxy/testing/drawn-guards.ts'
 import { FakeConnection, FakeProxy } from '../traffic/proxy/testing/fake-transport.ts'
 import { asnDatabase, countryDatabase } from '../traffic/proxy/testing/mmdb.ts'
+import { hostAuthorities } from '../traffic/proxy/tls/client-certificate.ts'
 import { Model } from './exposure/model.ts'
 import { isServed } from './exposure/view.ts'
 import { shareOf } from './review/model/prediction.ts'
@@ -29,8 +30,7 @@ import { effectiveOf, revisionOf } from '../config/testing/revisions.ts'
 
 const seed = process.env['HAECHI_SEED'] ?? '1'
 const clientsPerDocument = 15
-/** The draws favor guards that need credentials or counters, and the route tester decides none of those. */
-const maxUnknownPercent = 70
+const maxUnknownPercent = 50
 
 interface Exchange {
   readonly request: GuardedRequest
@@ -79,6 +79,9 @@ async function exchangesOf(document: ConfigurationDocument, requests: readonly G
     code = proxy.listener.admission.enter(source)
     if (code !== '') return 'status 0'
     const tls = document.listeners[0]!.tls && { serverName: host, alpn: 'http/1.1', version: 'TLSv1.3' }
+    // As in a handshake, in which the server name selects the CA. No client has a certificate.
+    const trusted = proxy.table.listeners[0]!.tls?.hostAuthorities?.findLast(([name]) => routeHostCovers(name, host))
+    if (tls !== undefined && trusted !== undefined) hostAuthorities.set(tls, trusted[1])
     const client = Object.assign(new FakeConnection(), { tls })
     clients.push(client)
     client.announce({ ...client.endpoints, source })
@@ -111,17 +114,16 @@ function agrees(predicted: string, { result }: Exchange): boolean {
 const predictors: Record<string, Predictor> = {
   async 'the route tester'(document, exchanges) {
     const predictions: string[] = []
-    for (const { request } of exchanges) {
-      const { status, pools, filters } = await explainRequest(revisionOf(document), document.listeners[0]!, request)
-      // Its verdict on `access` is that of the address lists alone.
-      const undecided = filters.findIndex(
-        ({ name, refuses, settings }) =>
-          siteGuardNames.includes(name) &&
-          (refuses === undefined || settings.some((one) => /^(clientAuthority|maxRequestsPerSource)$/.test(one.name))),
-      )
-      const refusing = filters.findIndex(({ refuses }) => refuses)
-      if (refusing >= 0 && (undecided < 0 || refusing <= undecided)) predictions.push('refused')
-      else if (undecided >= 0) predictions.push('unknown')
+    for (const { request, result } of exchanges) {
+      const length = request.bodyBytes > 0 ? [{ name: 'Content-Length', value: String(request.bodyBytes) }] : []
+      const question = { ...request, headers: [...request.headers, ...length] }
+      const { status, pools, filters } = await explainRequest(revisionOf(document), document.listeners[0]!, question)
+      const undecided = filters.findIndex(({ decision }) => decision === 'unknown')
+      const refusing = filters.findIndex(({ refuses, decision }) => refuses === true || decision === 'refuse')
+      const isClosed = refusing >= 0 || status > 0
+      if (refusing >= 0 && (undecided < 0 || refusing < undecided)) predictions.push('refused')
+      // Whatever an earlier guard decides, a later refusal or local reply keeps the request from the members.
+      else if (undecided >= 0) predictions.push(isClosed && result !== 'waiting' ? 'not forwarded' : 'unknown')
       else predictions.push(status > 0 ? `status ${status}` : `pool ${pools[0]!.pool}`)
     }
     return predictions

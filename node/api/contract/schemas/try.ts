@@ -48,6 +48,12 @@ const ActingFilter = Type.Object({
   refuses: Type.Optional(
     Type.Boolean({ description: 'For address lists, maintenance and denied paths: whether they refuse `source`.' }),
   ),
+  decision: Type.Optional(
+    OneOf(['admit', 'refuse', 'unknown'], {
+      description:
+        'For the guards of HTTP requests. `unknown`: it depends on credentials, a certificate, a counter, the client’s location, a script or the WAF.',
+    }),
+  ),
 })
 const AppliedLayer = Type.Object({
   site: Type.String(),

@@ -227,9 +227,10 @@ function refusalText(
 
 function filtersText(terminal: Terminal, { filters, client }: RouteTestView, source: string): string {
   if (filters.length === 0) return ''
-  const rows = filters.map(({ name, scope, owner, settings, refuses }) => {
+  const rows = filters.map(({ name, scope, owner, settings, refuses, decision }) => {
     const values = settings.map((one) => (one.name === '' ? one.value : `${one.name}: ${one.value}`)).join('; ')
-    const verdict = refuses === undefined ? '' : ` (${refuses ? 'refuses' : 'admits'} ${source})`
+    const byAddress = refuses === undefined ? '' : ` (${refuses ? 'refuses' : 'admits'} ${source})`
+    const verdict = decision === 'refuse' && refuses !== true ? ' (refuses this request)' : byAddress
     return [name, `${scope} ${owner}`, printable(values || 'defaults') + verdict]
   })
   const refusing = filters.find(({ refuses }) => refuses === true)

@@ -4,21 +4,23 @@ import { filterNames } from '../../../config/schema/filter-settings.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { filtersByName } from '../../../features/filters.ts'
 import { explainRequest } from './explain-filters.ts'
+import type { RouteQuestion } from './explanation.ts'
 import { keySettings } from './key-settings.ts'
 import { revisionOf } from '../../../config/testing/revisions.ts'
 
-async function filtersOf(listener: object, target = '/', source = '10.0.0.1') {
+async function filtersOf(listener: object, target = '/', source = '10.0.0.1', headers: RouteQuestion['headers'] = []) {
   const checked = validateDocument({
     accessLists: [
       { name: 'office', prefixes: ['10.0.0.0/8'] },
       { name: 'guests', prefixes: ['10.9.0.0/16'] },
     ],
+    authProviders: { basic: [{ name: 'staff', users: [{ name: 'kim', password: 'correct horse' }] }] },
     pools: [{ name: 'web' }],
     listeners: [{ name: 'front', address: '127.0.0.1', port: 80, pool: 'web', ...listener }],
   })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const { document } = checked
-  const question = { method: 'GET', target, host: 'a', headers: [], source }
+  const question = { method: 'GET', target, host: 'a', headers, source }
   return (await explainRequest(revisionOf(document), document.listeners[0]!, question)).filters
 }
 const names = async (listener: object, target?: string): Promise<string> =>
@@ -42,7 +44,14 @@ test('the allow list of a listener is listed beside a route’s limit, with its 
 
 test('a route replaces or turns off a filter, both rate limits count, and a reply ends the list', async (t) => {
   const routes = [
-    { name: 'api', paths: ['/api'], pool: 'web', rateLimit: { requests: 5 }, waf: {}, cache: { enabled: false } },
+    {
+      name: 'api',
+      paths: ['/api'],
+      pool: 'web',
+      rateLimit: { requests: 5 },
+      waf: { mode: 'block' },
+      cache: { enabled: false },
+    },
     { name: 'old', paths: ['/old'], redirect: { path: '/' } },
     { name: 'admin', paths: ['/admin'], respond: { status: 403 }, ban: {} },
   ]
@@ -94,4 +103,19 @@ test('bug: the guards of a route that sends the request on are listed with their
     { owner: 'old', name: 'access', refuses: true },
     { owner: 'new', name: 'cache' },
   ])
+})
+
+test('a guard has a decision where the request gives one, and is unknown otherwise', async (t) => {
+  const decisions = async (listener: object, name = 'Accept', value = '*/*'): Promise<string> =>
+    (await filtersOf(listener, '/', '10.0.0.1', [{ name, value }])).map(({ decision }) => decision).join()
+  const auth = { provider: 'staff' }
+  t.is(await decisions({ auth }), 'refuse')
+  t.is(await decisions({ auth }, 'authorization', 'Basic a2ltOg=='), 'unknown')
+  t.is(await decisions({ maxRequestBodyBytes: 10 }, 'Content-Length', '10'), 'admit')
+  t.is(await decisions({ maxRequestBodyBytes: 10 }, 'Content-Length', '11'), 'refuse')
+  t.is(await decisions({ maxRequestBodyBytes: 10 }, 'Transfer-Encoding', 'chunked'), 'unknown')
+  t.is(await decisions({ waf: { mode: 'detect' } }), 'admit')
+  t.is(await decisions({ waf: { mode: 'block' } }), 'unknown')
+  t.is(await decisions({ challenge: { exempt: ['10.0.0.0/8'] } }), 'admit')
+  t.is(await decisions({ ban: { requests: 1, exempt: ['10.0.0.0/8'] } }), 'unknown')
 })

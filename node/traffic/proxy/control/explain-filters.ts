@@ -13,12 +13,12 @@ import { filterOrder, type ChainPosition } from '../../../features/filter-order.
 import { decisionOf, isGuardFilter } from '../../../features/guards.ts'
 import { compiledSets, setsOf } from '../guards/address-lists.ts'
 import { addressRulesOf, refusingList, type AddressSettings } from '../guards/address-rules.ts'
-import { assumedClient } from '../route/assumed-client.ts'
+import type { RequestFacts } from '../guards/guard.ts'
 import { describeLayer } from './explain-sites.ts'
 import { explainSteps, type ExplainedRoute } from './explain.ts'
 import type { ActingFilter, AppliedRule, RouteExplanation, RouteQuestion } from './explanation.ts'
 import { keySettings } from './key-settings.ts'
-import type { Pass } from './walk.ts'
+import { targetIn, withoutQuery, type Pass } from './walk.ts'
 import type { Revision } from '../../../config/revision/revision.ts'
 
 /** An object of the document that can have settings of filters. */
@@ -42,7 +42,7 @@ interface Places {
 interface Test extends ExplainedRoute {
   readonly document: ExpandedDocument
   readonly listener: Listener
-  readonly source: string
+  readonly question: RouteQuestion
   readonly places: Places
 }
 
@@ -51,7 +51,11 @@ const otherFilters: { readonly [Name in ChainPosition]?: (places: Places) => Act
   altSvc: ({ listener }) => setOn(listener, 'http3'),
   requestId: ({ listener }) => [...setOn(listener, 'requestId'), ...setOn(listener, 'trace')],
   // A ban holds for the whole listener, also on a route without a rule.
-  ban: ({ listener, allRoutes }) => [listener, ...allRoutes].flatMap((place) => setOn(place, 'ban')).slice(0, 1),
+  ban: ({ listener, allRoutes }) =>
+    [listener, ...allRoutes]
+      .flatMap((place) => setOn(place, 'ban'))
+      .slice(0, 1)
+      .map((ban) => ({ ...ban, decision: 'unknown' })),
   redirect: ({ listener, route }) =>
     [...setOn(listener, 'redirectToHttps'), ...(hasRules(route) ? [] : setOn(route, 'redirect'))].slice(0, 1),
   redirectAfterRules: ({ route }) => (hasRules(route) ? setOn(route, 'redirect') : []),
@@ -91,12 +95,11 @@ function* requestSteps(
   const document = revision.expanded
   const explained = yield* explainSteps(revision, listener, question)
   const { routing } = explained
-  const { source } = question
-  const test: Test = { ...explained, document, listener, source, places: placesOf(document, listener, routing) }
+  const test: Test = { ...explained, document, listener, question, places: placesOf(document, listener, routing) }
   const proxies = setOn(test.places.listener, 'clientAddress').map((filter) =>
     isUntrusted ? { ...filter, refuses: true } : filter,
   )
-  if (source === '') return { ...routing, filters: proxies }
+  if (question.source === '') return { ...routing, filters: proxies }
   // Access lists can be long.
   for (const name of listNamesOf(test)) yield* setsOf(prefixesOfList(document, name))
   return { ...routing, filters: [...proxies, ...connectionFilters(test), ...requestFilters(test)] }
@@ -109,7 +112,7 @@ function listNamesOf({ listener: { allow = [], deny = [] }, walked }: Test): str
 }
 
 /** Undefined: the settings have no lists. */
-function refusesAddress({ document, source }: Test, settings: AddressSettings): boolean | undefined {
+function refusesAddress({ document, question: { source } }: Test, settings: AddressSettings): boolean | undefined {
   const rules = addressRulesOf(settings, (name) => compiledSets(prefixesOfList(document, name)))
   return (rules.allow ?? rules.deny) === undefined ? undefined : refusingList(rules, source) !== ''
 }
@@ -146,7 +149,10 @@ function requestFilters(test: Test): ActingFilter[] {
     )
   const chain = last === undefined ? [] : chainOf(test, last)
   const isFirst = (filter: ActingFilter, at: number, all: readonly ActingFilter[]): boolean =>
-    all.findIndex(({ field, refuses }) => field === filter.field && refuses === filter.refuses) === at
+    all.findIndex(
+      ({ field, refuses, decision }) =>
+        field === filter.field && refuses === filter.refuses && decision === filter.decision,
+    ) === at
   return [...earlier, ...chain].filter(isFirst)
 }
 
@@ -167,19 +173,43 @@ function chainOf(test: Test, pass: Pass): ActingFilter[] {
 const editsLocalReply = ({ name, settings }: ActingFilter): boolean =>
   name === 'cors' || settings.some((setting) => setting.name === 'setResponse')
 
-/** A resolved filter with the verdict that the client's address gives. None if the client is exempt from it. */
+/** A resolved filter with its decision. None if the client is exempt from it. */
 function describe(test: Test, pass: Pass, filter: AppliedFilter): ActingFilter[] {
   const { name, settings } = filter
   const place = placeOf(test, pass, filter)
   const shown = setOn(place && { ...place, object: { name: place.object.name, [name]: settings } }, name)
   if (name === 'headers') return shown.filter((one) => one.settings.length > 0)
-  if (name === 'access') return withVerdict(shown, refusesAddress(test, settings as AddressSettings))
   if (!isGuardFilter(filter)) return shown
-  const decide = decisionOf(filter, test.walked!.walker.guardContextOf(pass))
-  const decision = decide(assumedClient(test.listener, test.source, ''))
-  if (name === 'deny' || name === 'maintenance') return withVerdict(shown, decision === 'refuse')
-  return decision === 'admit' && (name === 'auth' || name === 'rateLimit') ? [] : shown
+  const { walker, client } = test.walked!
+  const decided = decisionOf(filter, walker.guardContextOf(pass))(client, factsOf(test, pass))
+  if (decided === 'admit' && (name === 'auth' || name === 'rateLimit')) return []
+  // A client that this rule does not count may still be banned from the listener.
+  const decision = name === 'ban' ? 'unknown' : decided
+  const described = shown.map((one) => ({ ...one, decision }))
+  if (name === 'access') return withVerdict(described, refusesAddress(test, settings as AddressSettings))
+  return name === 'deny' || name === 'maintenance' ? withVerdict(described, decision === 'refuse') : described
 }
+
+/** Rules and scripts can add a header, a cookie or a parameter, so after them none counts as missing. */
+function factsOf({ question, routing, walked }: Test, pass: Pass): RequestFacts {
+  const { passes } = walked!.walk
+  const mayBeEdited =
+    routing.rules?.some(({ list }) => list === 'rules') === true ||
+    passes.slice(0, passes.indexOf(pass)).some(({ filters }) => filtersNamed(filters, 'scripts').length > 0)
+  const valuesOf = (header: string): string[] =>
+    question.headers.filter(({ name }) => name.toLowerCase() === header.toLowerCase()).map(({ value }) => value)
+  return {
+    bodyBytes: pass.head.chunked ? -1 : Math.max(0, pass.head.contentLength),
+    has(kind, name) {
+      if (mayBeEdited) return true
+      if (kind === 'headers') return valuesOf(name).length > 0
+      if (kind === 'cookies') return valuesOf('cookie').some((value) => value.includes(`${name}=`))
+      return [question.target, targetIn(pass.head)].some((target) => queryOf(target).has(name))
+    },
+  }
+}
+
+const queryOf = (target: string): URLSearchParams => new URLSearchParams(target.slice(withoutQuery(target).length))
 
 /** Undefined: the filter is the built-in refusal of unknown hosts. */
 function placeOf({ document, places }: Test, { route }: Pass, { owner }: AppliedFilter): Place | undefined {

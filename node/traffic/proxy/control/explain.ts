@@ -3,6 +3,7 @@ import { atOnce, mapSteps, type Steps } from '../../../base/slices/steps.ts'
 import type { Listener } from '../../../config/schema/document.ts'
 import { effectiveListener } from '../../../config/schema/effective.ts'
 import { readAddress } from '../../../config/values/address.ts'
+import type { GuardClient } from '../guards/guard.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { Head } from '../http/message/head.ts'
 import { assumedClient } from '../route/assumed-client.ts'
@@ -38,7 +39,7 @@ export function explainRoute(revision: Revision, listener: Listener, question: R
 export interface ExplainedRoute {
   readonly routing: RouteExplanation
   /** Left out: the request is malformed, or the listener reads none. */
-  readonly walked?: { readonly walker: Walker; readonly walk: Walk }
+  readonly walked?: { readonly walker: Walker; readonly walk: Walk; readonly client: GuardClient }
 }
 
 const requestRuleKinds = routeRuleKinds.filter((kind) => kind !== 'alpn' && kind !== 'notTls')
@@ -96,7 +97,7 @@ export function* explainSteps(
   const { action, status, location } = trace.addResponse(walker.matcher, walk.head, client, plan, routing)
   const unsent = status > 0 && { pools: [], target: '', memberHost: '' }
   const rules = trace.applied.length > 0 && { rules: trace.applied }
-  return { routing: { ...routing, ...unsent, action, status, location, ...rules }, walked: { walker, walk } }
+  return { routing: { ...routing, ...unsent, action, status, location, ...rules }, walked: { walker, walk, client } }
 }
 
 function actionOf({ end, passes }: Walk): Partial<RouteExplanation> {

@@ -102,6 +102,7 @@ export interface ActingFilter {
   readonly field: string
   readonly settings: readonly { readonly name: string; readonly value: string }[]
   readonly refuses?: boolean
+  readonly decision?: 'admit' | 'refuse' | 'unknown'
 }
 
 export interface RouteTestResult extends RouteExplanation {

@@ -17,6 +17,13 @@ export function useFilterTitle(): (name: string, scope: string) => string {
   }
 }
 
+function Verdict({ filter: { refuses, decision } }: { readonly filter: RouteTestView['filters'][number] }) {
+  const { t } = useTranslation(['console', 'requests'])
+  if (refuses === true) return <Status kind="bad">{t('requests:tester.refuses')}</Status>
+  if (decision === 'refuse') return <Status kind="bad">{t('requests:tester.refusesRequest')}</Status>
+  return refuses === false && <Status kind="ok">{t('requests:tester.admits')}</Status>
+}
+
 export function RouteTestFilters({ filters }: Pick<RouteTestView, 'filters'>) {
   const { t } = useTranslation(['console', 'requests'])
   const titleOf = useFilterTitle()
@@ -40,15 +47,11 @@ export function RouteTestFilters({ filters }: Pick<RouteTestView, 'filters'>) {
           { title: t('requests:tester.setOn'), cell: ({ scope, owner }) => `${t(`requests:${scope}`)} ${owner}` },
           {
             title: t('requests:tester.settings'),
-            cell: ({ settings, refuses }) => (
+            cell: (filter) => (
               <>
-                {settings.map(({ name, value }) => (name === '' ? value : `${name}: ${value}`)).join(' · ') ||
+                {filter.settings.map(({ name, value }) => (name === '' ? value : `${name}: ${value}`)).join(' · ') ||
                   t('requests:tester.defaults')}{' '}
-                {refuses !== undefined && (
-                  <Status kind={refuses ? 'bad' : 'ok'}>
-                    {t(refuses ? 'requests:tester.refuses' : 'requests:tester.admits')}
-                  </Status>
-                )}
+                <Verdict filter={filter} />
               </>
             ),
           },

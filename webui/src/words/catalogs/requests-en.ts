@@ -95,6 +95,7 @@ export const requestsEn = {
     defaults: 'Defaults',
     none: 'No filter acts on this request.',
     refuses: 'Refuses this client',
+    refusesRequest: 'Refuses this request',
     admits: 'Admits this client',
     denied: 'An access list refuses this client. The result below is for clients that it admits.',
     masked:

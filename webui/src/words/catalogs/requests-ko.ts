@@ -98,6 +98,7 @@ export const requestsKo: Widen<typeof requestsEn> = {
     defaults: '기본값',
     none: '이 요청에 적용되는 필터가 없습니다.',
     refuses: '이 클라이언트 거부',
+    refusesRequest: '이 요청 거부',
     admits: '이 클라이언트 허용',
     denied: '접근 목록이 이 클라이언트를 거부합니다. 아래 결과는 허용된 클라이언트에 해당합니다.',
     masked: '{{routes}} 조건의 숨겨진 값은 확인하지 않았습니다. 일치하는 경우를 보려면 값으로 <hidden>을 보내세요.',
