@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { call, problemOf, test, type World } from '../api/testing/api.ts'
 import { runCli } from '../cli/program.ts'
-import { maintenanceScopeOf } from '../config/sites/maintenance-scope.ts'
+import { maintenanceScopeOf } from '../config/filters/maintenance.ts'
 import { commandLevel } from '../state/level.ts'
 import { Scheduler } from './scheduler.ts'
 

@@ -1,6 +1,7 @@
 /** Reports the guards that lose their effect by `enabled: false`, on their route or on their own filter. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
+import { resolveFilter } from '../../config/filters/resolve.ts'
 import { partsOfRoute, RouteSequence } from '../../config/overlap/route-sequence.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
@@ -23,9 +24,10 @@ export function* disabledGuards(before: ExpandedDocument, after: ExpandedDocumen
 
 /** The guards with `enabled: false` in `owner` that `old` had, itself or from its listener. */
 const turnedOff = (owner: Guards, old: Guards, listener: Guards): string[] =>
-  guardNames.filter(
-    (name) => typeof owner[name] === 'object' && !isEnabled(owner[name]) && isEnabled(old[name] ?? listener[name]),
-  )
+  guardNames
+    .filter((name) => name !== 'clientAddress')
+    .filter((name) => typeof owner[name] === 'object' && !isEnabled(owner[name]))
+    .filter((name) => resolveFilter(name, listener, old, []).length > 0)
 
 /** It includes disabled routes and listeners, because the change that enables them no longer shows the guard. */
 function* disabledFilters({ listener, former, field }: ListenerChange, formerOf: FormerOf): Steps<Hazard[]> {

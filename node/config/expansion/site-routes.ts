@@ -1,4 +1,5 @@
 /** The routes of a site on one listener, in order and without their hosts. Pure. */
+import { routeBodyLimitOf } from '../filters/resolve.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { concerns, inherit } from '../inheritance/inherit.ts'
 import type { Route } from '../schema/document.ts'
@@ -133,7 +134,7 @@ export function routesOn(site: SiteEntry, { listener, httpsPort }: Home, faults:
     const parent = takers[0]
     const forwards = parent !== undefined && poolsOf(parent.route).length > 0
     const source = takers.find(({ route }) => (route.redirect ?? route.respond) === undefined)?.route ?? main
-    const limit = raisedBodyLimit(path, source.maxRequestBodyBytes ?? listener.maxRequestBodyBytes)
+    const limit = raisedBodyLimit(path, routeBodyLimitOf(listener, source))
     const changesRoute = concerns(path, 'rewrite') || concerns(path, 'timeouts') || limit !== undefined
     if (!hasTarget(path) && !(forwards && changesRoute)) continue
     // A route that refuses or redirects may be what keeps clients from the servers behind it.
@@ -170,7 +171,7 @@ function withWafExclusions({ wafExclusions: common = [] }: SiteEntry, { route, f
 }
 
 /** The body limit of a path, if it is meant to replace a lower one of its route or listener. */
-const raisedBodyLimit = ({ except, maxRequestBodyBytes: limit = 0 }: EntryPath, outer = 0): number | undefined =>
+const raisedBodyLimit = ({ except, maxRequestBodyBytes: limit = 0 }: EntryPath, outer: number): number | undefined =>
   outer > 0 && limit > outer && except?.includes('maxRequestBodyBytes') ? limit : undefined
 
 /** @param source the route that would get the path's requests without it */

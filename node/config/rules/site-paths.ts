@@ -5,7 +5,7 @@ import type { Message } from '../../../messages/message.ts'
 import { inherit } from '../inheritance/inherit.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { SitePath, SitePolicy } from '../schema/site.ts'
-import { isEnabled, siteGuardNames } from '../values/guards.ts'
+import { endsBlocking, isEnabled, raisesBodyLimit, siteGuardNames } from '../values/guards.ts'
 import { canonicalPath, dotSegment } from '../values/path.ts'
 
 type Guard = (typeof siteGuardNames)[number]
@@ -67,15 +67,15 @@ function triesToRelax(guard: Guard, path: SitePath, outer: readonly Settings[]):
     (one) => one.except?.includes(guard) && withSlash(path.path).startsWith(withSlash(one.path!)),
   )
   return outer.some(
-    (settings, at) => at >= lifted && isEnabled(settings[guard]) && isWeaker(guard, path, outer.slice(0, at + 1)),
+    (settings, at) => at >= lifted && isOn(settings[guard]) && relaxes(guard, path, outer.slice(0, at + 1)),
   )
 }
 
-/** Compares a setting with that of the last of `levels`. */
-function isWeaker(guard: Guard, own: Settings, levels: readonly Settings[]): boolean {
-  const other = levels.at(-1)!
-  if (!isEnabled(own[guard])) return true
-  if (guard === 'maxRequestBodyBytes') return own[guard]! > other[guard]!
-  if (guard === 'scripts') return own[guard]!.length === 0 && other[guard]!.length > 0
-  return guard === 'waf' && own.waf!.mode === 'detect' && inherit<Settings['waf']>('waf', levels)?.mode === 'block'
+const isOn = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : isEnabled(value))
+
+/** Whether a setting has no effect beside that of the last of `levels`. Any other guard adds a check of its own. */
+function relaxes(guard: Guard, path: Settings, levels: readonly Settings[]): boolean {
+  if (!isOn(path[guard])) return true
+  if (guard === 'maxRequestBodyBytes') return raisesBodyLimit(levels.at(-1)![guard]!, path[guard]!)
+  return guard === 'waf' && endsBlocking(inherit('waf', levels)!, inherit('waf', [...levels, path])!)
 }

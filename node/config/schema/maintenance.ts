@@ -1,6 +1,6 @@
 /** What a document puts into maintenance. Pure. */
-import type { Listener, Route } from './document.ts'
-import { isDenyRoute, isEnabled } from '../values/guards.ts'
+import type { Route } from './document.ts'
+import { isDenyRoute } from '../values/guards.ts'
 
 export interface MaintenanceScope {
   /** The hosts whose serving routes are all in maintenance, in lower case. */
@@ -10,10 +10,6 @@ export interface MaintenanceScope {
 }
 
 export const noMaintenance: MaintenanceScope = { sites: new Set(), pools: new Set() }
-
-/** Whether the `maintenance` filter is on for a route, or without one for the listener's default pool. */
-export const isInMaintenance = (listener: Listener, route?: Route): boolean =>
-  route?.passthrough !== true && isEnabled(route?.maintenance ?? listener.maintenance)
 
 /** Whether the rules of a route redirect or refuse all its requests. */
 export const onlyRefusesOrRedirects = (route: Route): boolean =>

@@ -19,6 +19,18 @@ export function isEnabled(value: unknown): boolean {
   return Boolean(value) && (value as { readonly enabled?: boolean }).enabled !== false
 }
 
+interface WafMode {
+  readonly mode: 'block' | 'detect'
+}
+
+export const blocks = ({ mode }: WafMode): boolean => mode === 'block'
+
+/** The part of the WAF's comparison that validation needs too. It cannot load the guards, which are a layer above it. */
+export const endsBlocking = (before: WafMode, after: WafMode): boolean => blocks(before) && !blocks(after)
+
+/** The comparison of two body limits, which are both on. */
+export const raisesBodyLimit = (before: number, after: number): boolean => after > before
+
 /** The settings with which a route or listener refuses requests. One that turns a guard off is not among them. */
 export function guardsOf<Owner extends object>(owner: Owner): Partial<Owner> {
   const fields = owner as Readonly<Record<string, unknown>>

@@ -2,7 +2,8 @@
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { ExpandedDocument, Route } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
-import { isInMaintenance, isServing } from '../../config/schema/maintenance.ts'
+import { isInMaintenance } from '../../config/filters/maintenance.ts'
+import { isServing } from '../../config/schema/maintenance.ts'
 import { isSiteInMaintenance } from '../../config/sites/maintenance-scope.ts'
 import {
   aliasesOf,

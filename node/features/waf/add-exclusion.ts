@@ -18,7 +18,14 @@ import { mayServe } from './exclusion-host.ts'
 import { wafMessages } from './messages/en.ts'
 import type { WafExclusion } from './schema.ts'
 import { added, storedEdit, withSiteExclusions } from './site-entry.ts'
-import { hasWafException, inheritsExclusions, wafPartsAt, wafsOfSite, withSiteWafs } from './site-settings.ts'
+import {
+  hasWafException,
+  inheritsExclusions,
+  isInspected,
+  wafPartsAt,
+  wafsOfSite,
+  withSiteWafs,
+} from './site-settings.ts'
 import type { Revision } from '../../config/revision/revision.ts'
 
 type Route = Listener['routes'][number]
@@ -69,7 +76,7 @@ function inEntry(
   const outer = expansion.document.listeners.flatMap((listener) =>
     listener.routes
       .filter((route) => route.redirect === undefined && originOf(expansion, route)?.site === name)
-      .filter((route) => isEnabled(route.waf ?? listener.waf)),
+      .filter((route) => isInspected(listener, route)),
   )
   if (outer.length === 0 && !hasWaf(entry)) return fieldProblem('/site', wafMessages.notEnabled({ name }))
   const isCovered = (route: Route): boolean =>
@@ -169,7 +176,7 @@ function forRoute(
 ): Listener | Problem {
   const route = listener.routes.find((one) => one.name === name)
   if (route === undefined) return fieldProblem('/route', wafMessages.noRoute({ name }))
-  if (!isEnabled(route.waf ?? listener.waf) && wafPartsAt(document, listener, route).length === 0)
+  if (!isInspected(listener, route) && wafPartsAt(document, listener, route).length === 0)
     return route.waf === undefined ? notEnabled('/listener', listener) : notEnabled('/route', route)
   if (!mayServe(route.hosts, wanted))
     return fieldProblem('/exclusion/host', wafMessages.hostNotServed({ host: wanted.host! }))

@@ -1,15 +1,14 @@
 /** The guard of `waf`. In `block` mode, an engine decides. Pure. */
 import type { Settings } from '../../config/filters/resolve.ts'
+import { blocks, endsBlocking } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import { fieldsWhere, type Guard } from '../../traffic/proxy/guards/guard.ts'
-
-export const blocks = ({ mode }: Settings<'waf'>): boolean => mode === 'block'
 
 export const wafGuard: Guard<'waf'> = {
   prepare: ({ settings }) => (blocks(settings) ? () => 'unknown' : () => 'admit'),
   weakenedFields: ({ settings: before }, { settings: after }) =>
     fieldsWhere<Settings<'waf'>>({
-      mode: blocks(before) && !blocks(after),
+      mode: endsBlocking(before, after),
       ruleSet: after.ruleSet !== before.ruleSet,
       exclusions: after.exclusions.some((one) => !before.exclusions.some((other) => same(one, other))),
       anomalyThreshold: after.anomalyThreshold > before.anomalyThreshold,

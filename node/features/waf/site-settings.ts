@@ -1,4 +1,5 @@
 /** The WAF settings in `sites`. Pure. */
+import { resolveFilter } from '../../config/filters/resolve.ts'
 import { inherit } from '../../config/inheritance/inherit.ts'
 import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import type { SettingsOf } from '../../config/schema/filter-settings.ts'
@@ -16,6 +17,10 @@ export type OwnWaf = NonNullable<Route['waf']>
 /** Those that are on, of a site and then of its paths. */
 export const wafsOfSite = (site: SitePolicy): OwnWaf[] =>
   partsOf(site).flatMap(({ waf }) => (isEnabled(waf) ? [waf!] : []))
+
+/** Whether a route has the WAF by itself or from its listener. */
+export const isInspected = (listener: Listener, route: Route): boolean =>
+  resolveFilter('waf', listener, route, []).length > 0
 
 export const hasWafException = ({ paths = [] }: SitePolicy): boolean =>
   paths.some(({ except }) => except?.includes('waf'))

@@ -1,7 +1,7 @@
 /** What is in maintenance, computed once for each revision: a listener may have thousands of routes. Pure. */
 import type { ExpandedDocument } from '../../config/schema/document.ts'
 import type { MaintenanceScope } from '../../config/schema/maintenance.ts'
-import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
+import { maintenanceScopeOf } from '../../config/filters/maintenance.ts'
 
 const known = new WeakMap<
   object,

@@ -1,4 +1,5 @@
 /** The settings of a site's paths besides their targets: their policies, timeouts and body limits. Pure. */
+import { routeBodyLimitOf } from '../../../config/filters/resolve.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { withPolicy } from '../../../config/expansion/write-back.ts'
 import type { SitePath } from '../../../config/schema/site.ts'
@@ -45,7 +46,7 @@ export function* setPathLimits(draft: SiteDraft, limits: NonNullable<EditBody['p
   const taker = reachedRoutes(listener, draft.host).find((route) => takesAll(route, path))
   if (taker === undefined || poolsOf(taker).length === 0)
     return timeout ? draft.out.refuse(field, siteMessages.notForwarded({ path })) : undefined
-  const outer = taker.maxRequestBodyBytes ?? listener.maxRequestBodyBytes ?? 0
+  const outer = routeBodyLimitOf(listener, taker)
   const isRaised = outer > 0 && limit > outer
   if (!timeout && !isRaised && (timeout === undefined || pathIn(draft.entry, path)?.timeouts === undefined)) return
   if (!(yield* draft.requireEntry(field))) return

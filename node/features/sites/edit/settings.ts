@@ -1,6 +1,6 @@
 /** The settings of a site, in the terms of the requests that change them. Pure. */
 import type { Route } from '../../../config/schema/document.ts'
-import { isInMaintenance } from '../../../config/schema/maintenance.ts'
+import { isInMaintenance } from '../../../config/filters/maintenance.ts'
 import { isSiteInMaintenance } from '../../../config/sites/maintenance-scope.ts'
 import type { SitePath } from '../../../config/schema/site.ts'
 import { entryOf, reachedRoutes } from '../../../config/sites/reach.ts'

@@ -1,6 +1,6 @@
 /** A rule that matched a request, with the button that applies its exclusion as a revision. */
 import { useTranslation } from 'react-i18next'
-import type { ApplyResult } from '../../../api/contract/types.ts'
+import type { ApplyResult, ConfigurationDocument } from '../../../api/contract/types.ts'
 import type { WafEventsView } from '../api-schemas.ts'
 import { call } from '../../../../webui/src/api/client.ts'
 import { RowAction } from '../../../../webui/src/display/Allowed.tsx'
@@ -13,6 +13,7 @@ import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { placeOf } from '../../../../webui/src/pages/edge/parts.tsx'
 import { inherit } from '../../../config/inheritance/inherit.ts'
 
+type Waf = ConfigurationDocument['listeners'][number]['waf']
 type WafEvent = WafEventsView['events'][number]
 type Exclusion = NonNullable<WafEvent['rules'][number]['exclusion']>
 
@@ -41,13 +42,13 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   const listener = current?.document.listeners.find(({ name }) => name === event.listener)
   const route = listener?.routes.find(({ name }) => name === event.route)
   // The route may have been renamed or removed since the event.
-  const waf = route === undefined && event.route !== '' ? undefined : (route?.waf ?? listener?.waf)
+  const waf = route === undefined && event.route !== '' ? undefined : inherit<Waf>('waf', [listener, route])
   const own = event.route === '' ? listener?.defaultPoolWafExclusions : route?.wafExclusions
   const site = current?.document.sites?.find(({ name }) => name === event.site)
   // The exclusions of a path hold only below it.
   const paths = site?.paths?.filter((one) => `${event.path}/`.startsWith(one.path.replace(/\/?$/, '/'))) ?? []
   const settings = site === undefined ? [waf] : [site, route, ...paths].map((one) => one?.waf)
-  const inherited = inherit<typeof waf>('waf', [listener, site, route, ...paths])
+  const inherited = inherit<Waf>('waf', [listener, site, route, ...paths])
   const stored = [...(inherited?.exclusions ?? []), ...(own ?? [])]
   const isExcluded = exclusion !== null && stored.some((one) => covers(one, exclusion))
   const isOffered = mayEdit && exclusion !== null && settings.some((one) => one && one.enabled !== false) && !isExcluded

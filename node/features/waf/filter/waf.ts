@@ -4,7 +4,7 @@ import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { blockFilter } from './block.ts'
 import { detectFilter } from './detect.ts'
 import { Guard } from './guard.ts'
-import { blocks } from '../guard.ts'
+import { blocks } from '../../../config/values/guards.ts'
 
 export const waf: FilterFactory = (context) => {
   const settings = settingsOf(context, 'waf')

@@ -19,7 +19,14 @@ import { originOf } from '../../../config/expansion/origins.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
 import { storedEdit, withSiteExclusions } from '../site-entry.ts'
-import { hasWafException, wafPartsAt, withSiteWafs, type OwnWaf, type WafSettings } from '../site-settings.ts'
+import {
+  isInspected,
+  hasWafException,
+  wafPartsAt,
+  withSiteWafs,
+  type OwnWaf,
+  type WafSettings,
+} from '../site-settings.ts'
 import { covers } from './merge.ts'
 import {
   coversOtherSites,
@@ -182,11 +189,10 @@ function tunedListener(
         : route
     const { waf, added } = change
     const wafExclusions = [...(route.wafExclusions ?? []), ...added]
-    const isInspected = isEnabled(route.waf ?? listener.waf)
     const switched =
       followsSwitch || waf === undefined
         ? route
-        : isInspected
+        : isInspected(listener, route)
           ? { ...route, waf: { ...route.waf, mode: waf.mode } }
           : withSetting({ ...route, waf: { mode: waf.mode } }, 'waf', waf, [[listener]])
     return { ...switched, ...(wafExclusions.length > 0 && { wafExclusions }) }

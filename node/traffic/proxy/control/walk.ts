@@ -56,6 +56,7 @@ import {
   filtersNamed,
   layerOf,
   positionOf,
+  resolveFilter,
   resolveFilters,
   type AppliedFilter,
 } from '../../../config/filters/resolve.ts'
@@ -299,9 +300,12 @@ export class Walker {
     const layers = policy?.layers ?? noLayers
     if (layers.length === 0 || this.#options.passesDeny || this.#isUpgraded(client)) return layers
     const guardsHost = (provider: string): boolean =>
-      [listener, ...coveringRoutes(listener, hostNameIn(head)), ...layers.flatMap(({ site }) => partsOf(site))].some(
-        ({ auth }) => isEnabled(auth) && auth?.provider === provider,
-      )
+      [
+        ...[undefined, ...coveringRoutes(listener, hostNameIn(head))].map(
+          (route) => resolveFilter('auth', listener, route, [])[0]?.settings,
+        ),
+        ...layers.flatMap(({ site }) => partsOf(site)).map(({ auth }) => auth),
+      ].some((auth) => isEnabled(auth) && auth?.provider === provider)
     const isLogin = this.#document.authProviders?.oidc?.some(
       ({ name, callbackPath, logoutPath }) =>
         [callbackPath, logoutPath].includes(withoutQuery(targetIn(head))) && guardsHost(name),

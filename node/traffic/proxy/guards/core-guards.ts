@@ -1,6 +1,7 @@
 /** The guards that belong to no feature: denied paths, rate limits and the body limit. Pure. */
 import type { RateLimit } from '../../../config/schema/base/limits.ts'
 import { durationMs } from '../../../config/values/duration.ts'
+import { raisesBodyLimit } from '../../../config/values/guards.ts'
 import { exempting, fieldsWhere, hasMore, type Guard } from './guard.ts'
 
 export const denyGuard: Guard<'deny'> = { prepare: () => () => 'refuse', weakenedFields: () => [] }
@@ -35,5 +36,5 @@ export const bodyLimitGuard: Guard<'maxRequestBodyBytes'> = {
       if (request === undefined || request.bodyBytes < 0) return 'unknown'
       return exceedsBodyLimit(limit, request.bodyBytes) ? 'refuse' : 'admit'
     },
-  weakenedFields: (before, after) => (after.settings > before.settings ? ['maxRequestBodyBytes'] : []),
+  weakenedFields: (before, after) => (raisesBodyLimit(before.settings, after.settings) ? ['maxRequestBodyBytes'] : []),
 }
