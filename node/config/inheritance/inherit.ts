@@ -32,7 +32,7 @@ export function inherit<Value = unknown>(name: string, levels: readonly (Level |
 }
 
 /** `inherit` without the defaults. */
-export function writtenValue(name: string, levels: readonly (Level | undefined)[]): unknown {
+function writtenValue(name: string, levels: readonly (Level | undefined)[]): unknown {
   const overriding = overridingSettings.get(name) ?? []
   let value: unknown
   for (const [at, level] of levels.entries()) {
