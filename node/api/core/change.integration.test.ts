@@ -139,6 +139,7 @@ test('Idempotency-Key: a node that has not applied the first request yet does no
       if (key === 'commandResults' && looks++ === 0) return () => []
       if (key === 'revision' && looks === 1) return 1
       if (key === 'document' && looks === 1) return emptyDocument
+      if (key === 'active' && looks === 1) return target.active.next(emptyDocument)
       const value: unknown = Reflect.get(target, key, target)
       return typeof value === 'function' ? (value.bind(target) as unknown) : value
     },

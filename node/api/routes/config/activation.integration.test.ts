@@ -10,6 +10,7 @@ import { ClusterState } from '../../../state/machine/state.ts'
 import { runningRevision } from '../../../state/passive.ts'
 import { call, pool, test } from '../../testing/api.ts'
 import { planMode } from './activation.ts'
+import { revisionOf } from '../../../config/testing/revisions.ts'
 
 const address = '127.0.0.100'
 const document = {
@@ -87,7 +88,7 @@ test('a restore becomes passive only where that stops no cluster in service', as
   ]) {
     const { wantsPassive, isPassive, clusterId = 'other', holder = '' } = situation
     const context = {
-      state: () => ({ clusterId: 'own', isPassive }),
+      state: () => ({ clusterId: 'own', isPassive, active: revisionOf(document) }),
       overviewInSlices: async () => ({ vips: [{ address, holder }] }),
       vipsInUse: async () => situation.inUse ?? [],
     }
