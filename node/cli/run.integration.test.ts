@@ -410,7 +410,7 @@ test.serial('reloading a long access list does not delay health checks', async (
   const faulty = await readConfiguration([file])
   clearInterval(timer)
   rmSync(folder, { recursive: true })
-  t.is('document' in read && read.document.accessLists?.[0]?.prefixes.length, 3000)
+  t.is('revision' in read && read.revision.stored.accessLists?.[0]?.prefixes.length, 3000)
   t.regex('error' in faulty ? faulty.error : '', /haechi\.yaml:3005:9: \/accessLists\/0\/prefixes\/3000: /)
   t.true(turns > 5, `${turns} turns`)
 })
