@@ -49,7 +49,9 @@ test.serial('abuse: errors ban a client from the whole listener, but neither exe
 })
 
 skipIf(test.serial, whyNoBrowser())('abuse: Chromium passes the challenge over plain HTTP', async (t) => {
-  const example = await startExample(t, 'abuse', { changes: { '          requests: 2\n': '' } })
+  // Every client is challenged, so the route must not inherit the listener's threshold.
+  const changes = { 'challenge:\n          requests: 2\n': 'clear: [challenge.requests]\n        challenge:\n' }
+  const example = await startExample(t, 'abuse', { changes })
   // A loopback address would be a secure context, and a name is not.
   const browser = await launchBrowser([
     '--no-proxy-server',
