@@ -39,13 +39,10 @@ for (const [field, schedule] of Object.entries(mistakes)) {
 test('operators and tokens that are limited to topics cannot add the example', (t) => {
   const result = validateDocument({ haechi: 1, backups: [nightly, weekly] })
   if (!result.ok) return t.fail(JSON.stringify(result))
-  const change = [{ ...result.document, backups: [] }, result.document] as [
-    typeof result.document,
-    typeof result.document,
-  ]
-  t.truthy(authorize({ role: 'operator' }, revisionOf(...change)))
-  t.truthy(authorize({ role: 'administrator', token: { topics: ['configuration'] } }, revisionOf(...change)))
-  t.falsy(authorize({ role: 'administrator' }, revisionOf(...change)))
+  const change = [{ ...result.document, backups: [] }, result.document].map(revisionOf)
+  t.truthy(authorize({ role: 'operator' }, ...change))
+  t.truthy(authorize({ role: 'administrator', token: { topics: ['configuration'] } }, ...change))
+  t.falsy(authorize({ role: 'administrator' }, ...change))
 })
 
 test('an upload that was stored before a crash is not repeated, and a refused deletion raises the alarm', async (t) => {
