@@ -63,7 +63,7 @@ function isWafTolerated(
   const own = inherit<Fields>('waf', [level])!
   const outer = inherit<Fields>('waf', chain)
   const blocks = isEnabled(outer) && outer!['mode'] === 'block'
-  // A site or path that only detected left the blocking settings above it in force.
+  // A site or path that only detected did not override the blocking settings above it.
   if (blocks && own['mode'] === 'detect' && isPolicy(level)) return true
   const regainsRules = blocks && outer!['ruleSet'] !== undefined && own['ruleSet'] === undefined
   // The exclusions of sites and paths have always added up. Those that tune a rule set come with it.
