@@ -28,6 +28,7 @@ function loaded(stored) {
 
 const origins = ['https://a.test']
 const own = (path, servers, fields) => ({ path, servers: [servers], ...fields })
+const excluding = (...rules) => ({ mode: 'block', exclusions: rules.map((rule) => ({ rule })) })
 const claims = [{ name: 'groups', values: ['admins'] }]
 
 /** What a user gave 0.8.0, and the fields that differ in the migrated document. */
@@ -67,6 +68,40 @@ const cases = {
   'a path keeps the exclusions of its site': [
     { site: { waf: { mode: 'block', exclusions: [{ rule: 1 }] } }, paths: [{ path: '/a', waf: { mode: 'block' } }] },
     {},
+  ],
+  'a route below a site with exclusions keeps these, and gains none of its listener': [
+    {
+      listener: { waf: excluding(1) },
+      route: { hosts: ['shop.test'], waf: excluding(3) },
+      site: { servers: undefined, waf: { ...excluding(2), mode: 'detect' } },
+    },
+    { route: { hosts: ['shop.test'], waf: excluding(3, 2), clear: ['waf.exclusions'] } },
+  ],
+  'a route for all hosts keeps the exclusions of a site only for its hosts': [
+    {
+      listener: { waf: excluding(1) },
+      route: { hosts: [], waf: {} },
+      site: { waf: { ...excluding(2), mode: 'detect' } },
+    },
+    {
+      route: {
+        hosts: [],
+        waf: { mode: 'block', exclusions: [{ rule: 2, host: 'shop.test' }] },
+        clear: ['waf.exclusions'],
+      },
+    },
+  ],
+  'a path keeps the exclusions of its site, and gains none of its route': [
+    {
+      route: { hosts: ['shop.test'], waf: excluding(1) },
+      site: { servers: undefined, waf: excluding(2) },
+      paths: [{ path: '/a', waf: excluding(3) }],
+    },
+    { paths: [{ path: '/a', waf: excluding(3, 2), clear: ['waf.exclusions'] }] },
+  ],
+  'a path does not clear the exclusions of a listener that its site has cleared': [
+    { listener: { waf: excluding(1) }, site: { waf: excluding(2) }, paths: [{ path: '/a', waf: excluding(3) }] },
+    { site: { waf: excluding(2), clear: ['waf.exclusions'] } },
   ],
   'the claims of the same provider hold again': [
     { listener: { auth: { provider: 'staff', claims } }, route: { auth: { provider: 'staff' } } },

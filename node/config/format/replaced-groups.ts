@@ -4,12 +4,12 @@
  */
 import { inheritedFields } from '../inheritance/fields.ts'
 import { clearedBy, inherit, settingOf, type Level } from '../inheritance/inherit.ts'
-import type { Chain } from '../inheritance/levels.ts'
-import { groupsOf, mapLevels, withoutInheritance } from '../inheritance/replacement.ts'
+import { groupsOf, mapLevels, withoutInheritance, type IsPolicy } from '../inheritance/replacement.ts'
 import { withoutDefaults, type Tolerance } from '../inheritance/write.ts'
 import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
 import { isEnabled } from '../values/guards.ts'
+import { isWafTolerated, withSiteExclusions } from './replaced-waf.ts'
 
 function written(name: string, group: Fields): Fields {
   const rule = inheritedFields[name]!
@@ -21,7 +21,8 @@ function written(name: string, group: Fields): Fields {
   return sameValue(result, group) ? group : result
 }
 
-export const keepingEffect = (document: Fields): Fields => withoutInheritance(document, { written, toleranceFor })
+export const keepingEffect = (document: Fields): Fields =>
+  withoutInheritance(document, { written, toleranceFor, withInherited: withSiteExclusions })
 
 /** 0.8.0 needs no `clear`, because it inherits nothing within a group. */
 export const withoutClear = (document: Fields): Fields =>
@@ -35,7 +36,7 @@ export const withFilledDefaults = <Document extends Fields>(document: Document):
 
 const isStrictFlag = (value: unknown): boolean => value === true || value === 'strict' || value === 'lax'
 
-function toleranceFor(level: Level, isPolicy: (level: Level) => boolean): Tolerance {
+function toleranceFor(level: Level, isPolicy: IsPolicy): Tolerance {
   return (path, inherited, chain) => {
     const [name, field = ''] = path.split('.') as [string, string?]
     const own = inherit<Fields>(name, [level]) ?? {}
@@ -51,32 +52,6 @@ function toleranceFor(level: Level, isPolicy: (level: Level) => boolean): Tolera
       (own[field] as Fields[] | undefined)?.some((one) => sameValue(one, entry)) === true
     return !hasGeneralFlags && (inherited as Fields[]).every((entry) => isStrict(entry) || isOwn(entry))
   }
-}
-
-function isWafTolerated(
-  field: string,
-  inherited: unknown,
-  level: Level,
-  chain: Chain,
-  isPolicy: (level: Level) => boolean,
-): boolean {
-  const own = inherit<Fields>('waf', [level])!
-  const outer = inherit<Fields>('waf', chain)
-  const blocks = isEnabled(outer) && outer!['mode'] === 'block'
-  // A site or path that only detected did not override the blocking settings above it.
-  if (blocks && own['mode'] === 'detect' && isPolicy(level)) return true
-  const regainsRules = blocks && outer!['ruleSet'] !== undefined && own['ruleSet'] === undefined
-  // The exclusions of sites and paths have always added up. Those that tune a rule set come with it.
-  if (field === 'exclusions') return regainsRules || chain.filter(isPolicy).some(hasExclusions)
-  if (!blocks) return false
-  if (field === 'ruleSet') return regainsRules
-  if (field === 'paranoiaLevel') return Number(inherited) > Number(own[field])
-  return (field === 'anomalyThreshold' || field === 'maxArguments') && Number(inherited) < Number(own[field])
-}
-
-function hasExclusions(level: Level): boolean {
-  const { waf } = level as { readonly waf?: Fields }
-  return isEnabled(waf) && waf!['exclusions'] !== undefined
 }
 
 /** The fields that `toleranceFor` lets a level inherit, although it has their group. */

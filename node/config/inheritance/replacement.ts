@@ -22,8 +22,12 @@ export interface Conversion {
   /** A group without the defaults that its author has not written. The group itself if it has none. */
   readonly written?: (name: string, group: Fields) => Fields
   /** The fields that a level may inherit after all. `isPolicy`: it is a site or a path. */
-  readonly toleranceFor?: (level: Level, isPolicy: (level: Level) => boolean) => Tolerance
+  readonly toleranceFor?: (level: Level, isPolicy: IsPolicy) => Tolerance
+  /** A level's own filter, with what it did get from the levels above. */
+  readonly withInherited?: (name: string, own: Fields, chains: readonly Chain[], isPolicy: IsPolicy) => Fields
 }
+
+export type IsPolicy = (level: Level) => boolean
 
 type Kind = 'route' | 'site' | 'path'
 /** Gives the level itself if nothing changes. */
@@ -119,32 +123,14 @@ export function withoutInheritance<Document extends LevelsOfDocument>(
       return written === group ? owner : { ...owner, [name]: written }
     }, level),
   )
-  const indexes = new Map<string, Levels>()
-  const levelsFor = (name: string): Levels => indexes.getOrInsertComputed(name, () => new Levels(document, name, false))
-  let policies: ReadonlySet<Level> | undefined
-  const isPolicy = (level: Level): boolean =>
-    (policies ??= new Set(document.sites?.flatMap((site) => [site, ...(site.paths ?? [])]))).has(level)
-  const toleranceFor = (level: Level): Tolerance | undefined => conversion.toleranceFor?.(level, isPolicy)
-  const withOwnFilters =
-    (kind: Kind, chainsOf: (levels: Levels, level: never) => Chain[]): Change =>
-    (level) =>
-      filters[kind]
-        .filter((name) => isTurnedOn((level as Fields)[name]))
-        .reduce(
-          (owner, name) => asIfAlone(owner, name, chainsOf(levelsFor(name), level as never), toleranceFor(level)),
-          level,
-        )
-
-  const withFilters = visit(document, {
-    route: (listener) => withOwnFilters('route', (levels, route) => levels.aboveRoute(listener, route)),
-    routeOf: (site) => withOwnFilters('route', (levels) => levels.aboveRouteOf(site)),
-    site: withOwnFilters('site', (levels, site) => levels.aboveSite(site)),
-    path: (site) => withOwnFilters('path', (levels, path) => levels.abovePath(site, path)),
-  })
+  // A level is compared with the converted levels above it, so that it does not clear again what they have cleared.
+  const withFilters = (['site', 'route', 'path'] as const).reduce(
+    (result, kind) => withOwnFilters(result, kind, conversion),
+    document,
+  )
+  const toleranceFor = (path: Level): Tolerance | undefined => conversion.toleranceFor?.(path, () => true)
   const withOwnTargets = (site: SiteLevel): SiteLevel => {
-    let result = withEntries(site, 'paths', (path: PathLevel) =>
-      'rewrite' in path ? asIfAlone(path, 'rewrite', rewritesAbove(site, path)) : path,
-    )
+    let result = withEntries(site, 'paths', (path: PathLevel) => withOwnRewrite(site, path))
     const withServers = result.paths?.filter((path) => 'servers' in path) ?? []
     for (const path of withServers.sort((a, b) => a.path.length - b.path.length)) {
       const next = withOwnPoolSettings(result, path, toleranceFor(path))
@@ -155,15 +141,43 @@ export function withoutInheritance<Document extends LevelsOfDocument>(
   return withEntries(withFilters, 'sites', withOwnTargets, sitesToVisit)
 }
 
-/** Gives a level the setting that it would have without the levels above. */
-function asIfAlone<Owner extends Level>(
-  level: Owner,
-  name: string,
-  chains: readonly Chain[],
-  tolerance?: Tolerance,
-): Owner {
-  if (chains.every(({ length }) => length === 0)) return level
-  return withSetting(level, name, inherit(name, [level]), chains, tolerance)
+/** Converts the filters of the levels of one kind. */
+function withOwnFilters<Document extends LevelsOfDocument>(
+  document: Document,
+  kind: Kind,
+  conversion: Conversion,
+): Document {
+  const indexes = new Map<string, Levels>()
+  const levelsFor = (name: string): Levels => indexes.getOrInsertComputed(name, () => new Levels(document, name, false))
+  let policies: ReadonlySet<Level> | undefined
+  const isPolicy: IsPolicy = (level) =>
+    (policies ??= new Set(document.sites?.flatMap((site) => [site, ...(site.paths ?? [])]))).has(level)
+  const convert =
+    (ofKind: Kind, chainsOf: (levels: Levels, level: never) => Chain[]): Change =>
+    (level) => {
+      if (ofKind !== kind) return level
+      let result = level
+      for (const name of filters[kind].filter((one) => isTurnedOn((level as Fields)[one]))) {
+        const chains = chainsOf(levelsFor(name), level as never)
+        if (chains.every(({ length }) => length === 0)) continue
+        const own = inherit<Fields>(name, [level])!
+        const wanted = conversion.withInherited?.(name, own, chains, isPolicy) ?? own
+        result = withSetting(result, name, wanted, chains, conversion.toleranceFor?.(level, isPolicy))
+      }
+      return result
+    }
+  return visit(document, {
+    route: (listener) => convert('route', (levels, route) => levels.aboveRoute(listener, route)),
+    routeOf: (site) => convert('route', (levels) => levels.aboveRouteOf(site)),
+    site: convert('site', (levels, site) => levels.aboveSite(site)),
+    path: (site) => convert('path', (levels, path) => levels.abovePath(site, path)),
+  })
+}
+
+/** Gives a path the rewrite that it would have without the levels above. */
+function withOwnRewrite(site: SiteLevel, path: PathLevel): PathLevel {
+  const chains = 'rewrite' in path ? rewritesAbove(site, path) : []
+  return chains.length === 0 ? path : withSetting(path, 'rewrite', inherit('rewrite', [path]), chains)
 }
 
 const isTurnedOn = (group: unknown): boolean => isFields(group) && group['enabled'] !== false
