@@ -7,8 +7,8 @@ import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { ListenerDefaults, RoutePlan } from './plan.ts'
 import {
+  changesWaf,
   differsInGuards,
-  gainsExclusions,
   restrictsClients,
   sharesBackend,
   skipsGuard,
@@ -322,7 +322,7 @@ export class Matcher {
       if (
         skipsGuard(routes[chosen], route, settings) ||
         (skipsReroute(routes[chosen], route) && this.hasGuardedRoute) ||
-        gainsExclusions(routes[chosen]!, route, this.#listener) ||
+        changesWaf(routes[chosen]!, route, this.#listener) ||
         skipsLimit(routes[chosen]!, route, this.#listener, maxBodyBytesOf(head))
       )
         return isDenyRoute(route) ? other : refusedPath

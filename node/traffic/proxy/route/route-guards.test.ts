@@ -7,8 +7,9 @@ const items = { match: { pathRegex: '^/api/[^/]+$' }, pool: 'web' }
 const rateLimit = { requests: 2, per: '1h' }
 const strip = { paths: ['/v1'], pool: 'web', rewrite: { prefix: '/' } }
 
-function proxyWith(routes: object[], listener: object = {}): FakeProxy {
+function proxyWith(routes: object[], listener: object = {}, sites: object[] = []): FakeProxy {
   return new FakeProxy({
+    sites,
     pools: ['web', 'other'].map((name) => ({ name, members: [{ name, address: '192.0.2.1', port: 80 }] })),
     listeners: [
       {
@@ -58,6 +59,23 @@ test('an ambiguous path does not get the WAF exclusions of another route to the 
   for (const second of [{ wafExclusions }, { pool: 'other' }, { waf: { enabled: false } }])
     t.false(isRefused({ wafExclusions }, second))
   t.false(isRefused({}, { wafExclusions }))
+})
+
+test('bug: an ambiguous path does not get the WAF settings of another route in place of those of its site', (t) => {
+  const isRefused = (first: object, second: object): boolean => {
+    const routes = [
+      { ...items, ...first },
+      { paths: ['/api/a'], pool: 'web', ...second },
+    ]
+    const client = proxyWith(routes, {}, [{ name: 'a', hosts: ['a'], waf: { paranoiaLevel: 3 } }]).client()
+    client.receives('GET /api/a%2Fb HTTP/1.1\r\nHost: a\r\n\r\n')
+    return client.sent.startsWith('HTTP/1.1 400')
+  }
+  const looser = { waf: { paranoiaLevel: 1 } }
+  for (const first of [looser, { clear: ['waf.paranoiaLevel'] }]) t.true(isRefused(first, {}))
+  t.true(isRefused(looser, { waf: {} }))
+  for (const second of [looser, { pool: 'other' }]) t.false(isRefused(looser, second))
+  t.false(isRefused({}, {}))
 })
 
 test('routes of one limit group count an ambiguous path instead of refusing it', (t) => {

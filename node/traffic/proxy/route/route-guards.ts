@@ -6,6 +6,7 @@ import {
   type AppliedFilter,
   type FilterOwner,
 } from '../../../config/filters/resolve.ts'
+import { clearedBy, settingOf } from '../../../config/inheritance/inherit.ts'
 import { guardNames, isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import type { ListenerDefaults, RoutePlan } from './plan.ts'
@@ -31,7 +32,7 @@ export function skipsReroute(chosen: RoutePlan | undefined, other: RoutePlan | u
 
 /** Whether a route has other guards than its listener. */
 export function differsInGuards(route: RoutePlan, listener: RoutePlan['settings'] | undefined): boolean {
-  if ((route.maxRequestBodyBytes ?? route.wafExclusions) !== undefined) return true
+  if ((route.maxRequestBodyBytes ?? route.wafExclusions) !== undefined || changesInheritedWaf(route)) return true
   return skipsGuard(undefined, route, listener) || skipsGuard(route, undefined, listener)
 }
 
@@ -105,12 +106,25 @@ export function skipsLimit(
   return !same(bucketsOf(chosen), bucketsOf(other))
 }
 
-/** Whether a client that spells a path of `other` so that it takes `chosen` gets WAF exclusions that `other` lacks. */
-export function gainsExclusions(chosen: RoutePlan, other: RoutePlan | undefined, listener: ListenerDefaults): boolean {
+/** What a route itself says about the WAF. It changes the settings that the route inherits from a site. */
+const ownWafOf = (route: RoutePlan | undefined): readonly unknown[] => [
+  isEnabled(route?.settings.waf) ? route?.settings.waf : undefined,
+  ...clearedBy(route?.settings ?? unset).filter((path) => settingOf(path) === 'waf'),
+]
+
+const changesInheritedWaf = (route: RoutePlan): boolean => ownWafOf(route).some((part) => part !== undefined)
+
+/**
+ * Whether a client that spells a path of `other` so that it takes `chosen` gets WAF exclusions that `other` lacks, or
+ * other settings in place of those that `other` inherits from a site.
+ */
+export function changesWaf(chosen: RoutePlan, other: RoutePlan | undefined, listener: ListenerDefaults): boolean {
+  const hasSiteWaf = listener.siteNeeds?.filters.includes('waf') === true
+  if (hasSiteWaf && changesInheritedWaf(chosen) && !same(ownWafOf(chosen), ownWafOf(other)))
+    return sharesBackend(chosen, other, listener)
   const { wafExclusions } = chosen
   if (wafExclusions === undefined) return false
-  const hasWaf = guardsOf(other, listener.settings).some(({ name }) => name === 'waf')
-  if (!hasWaf && !listener.siteNeeds?.filters.includes('waf')) return false
+  if (!hasSiteWaf && !guardsOf(other, listener.settings).some(({ name }) => name === 'waf')) return false
   return !same(wafExclusions, other?.wafExclusions) && sharesBackend(chosen, other, listener)
 }
 

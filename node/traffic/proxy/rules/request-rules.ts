@@ -14,7 +14,7 @@ import type { ListenerDefaults, RoutePlan } from '../route/plan.ts'
 import type { ScopeClient } from '../route/request-scope.ts'
 import { Reading } from '../route/request-values.ts'
 import { predictReroute } from '../route/rerouting.ts'
-import { gainsExclusions, hasRefusingRule, skipsGuard, skipsLimit, skipsReroute } from '../route/route-guards.ts'
+import { changesWaf, hasRefusingRule, skipsGuard, skipsLimit, skipsReroute } from '../route/route-guards.ts'
 import type { RulePlan } from '../route/rule-plan.ts'
 import { maxGrowthBytes } from './actions.ts'
 import { isRefusal, type RuleOutcome } from './outcome.ts'
@@ -174,7 +174,7 @@ export class RequestRules {
     if (skipsGuard(chosen, other, listener.settings) || (skipsReroute(chosen, other) && this.#matcher.hasGuardedRoute))
       return true
     if (chosen === undefined) return maxBodyBytesOf(head) > (other!.maxRequestBodyBytes || Infinity)
-    return gainsExclusions(chosen, other, listener) || skipsLimit(chosen, other, listener, maxBodyBytesOf(head))
+    return changesWaf(chosen, other, listener) || skipsLimit(chosen, other, listener, maxBodyBytesOf(head))
   }
 
   #prepare(plans: readonly RulePlan[], route: RoutePlan | undefined): PreparedList {
