@@ -13,8 +13,8 @@ import { addressGuard, concurrencyGuard } from '../guard.ts'
 
 /** Where a request is counted in the table of connections per client. */
 const slots = new ExchangeSlot<number>()
-/** The same for the layers of a site policy, which keep counting a request that is routed again. */
-const layerSlots = new ExchangeSlot<number[]>()
+/** The same, by scope, for the limits that keep counting a request that is routed again: of sites, paths and earlier routes. */
+const keptSlots = new ExchangeSlot<Map<string, number>>()
 
 export const access: GuardFilterFactory<'access'> = (context, guard) => {
   const { settings } = guard
@@ -29,7 +29,8 @@ export const access: GuardFilterFactory<'access'> = (context, guard) => {
     'maxRequestsPerSource',
     'clientAuthority',
   ])
-  const scope = Buffer.from(settings.limitGroup ?? rule.setting)
+  const scopeName = settings.limitGroup ?? rule.setting
+  const scope = Buffer.from(scopeName)
   const guardContext = guardContextOf(context, guard)
   const decideByAddress = addressGuard.prepare(guard, guardContext)
   const pass = { filters: context.applied, layers: context.policy?.layers ?? [] }
@@ -54,9 +55,19 @@ export const access: GuardFilterFactory<'access'> = (context, guard) => {
     }, recheckAfterMs)
     return Verdict.pause
   }
-  const closeLayers = (exchange: FilterExchange): void => {
-    for (const slot of layerSlots.get(exchange) ?? []) admission.closeRequest(slot)
-    layerSlots.set(exchange, undefined)
+  const closeKept = (exchange: FilterExchange): void => {
+    for (const slot of keptSlots.get(exchange)?.values() ?? []) admission.closeRequest(slot)
+    keptSlots.set(exchange, undefined)
+  }
+  /** A request counts once in a scope, however many routes it passes. */
+  const closeEarlier = (exchange: FilterExchange): void => {
+    const kept = keptSlots.get(exchange)
+    admission.closeRequest(kept?.get(scopeName))
+    kept?.delete(scopeName)
+  }
+  const keep = (exchange: FilterExchange, slot: number): void => {
+    closeEarlier(exchange)
+    keptSlots.set(exchange, (keptSlots.get(exchange) ?? new Map<string, number>()).set(scopeName, slot))
   }
   return {
     rules: [rule],
@@ -66,21 +77,25 @@ export const access: GuardFilterFactory<'access'> = (context, guard) => {
       if (refusal !== '') return refuse(exchange, refusal)
       if (max === undefined || decideByCount(exchange.client) === 'admit') return Verdict.continue
       if (layer !== undefined && hasPassed(exchange, layer, 'access')) return Verdict.continue
+      if (exchange.reroutes > 0) closeEarlier(exchange)
       const slot = admission.openRequest(scope, exchange.client.addressText, max)
       if (slot === -1) return refuse(exchange, 'source-connection-limit')
       if (layer === undefined) slots.set(exchange, slot)
-      else layerSlots.set(exchange, [...(layerSlots.get(exchange) ?? []), slot])
+      else keep(exchange, slot)
       return admission.isOverLimit(slot, max) ? recheck(exchange, slot) : Verdict.continue
     },
     ...(max !== undefined &&
-      layer !== undefined && { onFinish: closeLayers, onReroute: () => ({ onFinish: closeLayers }) }),
+      layer !== undefined && { onFinish: closeKept, onReroute: () => ({ onFinish: closeKept }) }),
     ...(max !== undefined &&
       layer === undefined && {
         onFinish: (exchange) => admission.closeRequest(slots.get(exchange)),
         onReroute(exchange) {
           const slot = slots.get(exchange)
           slots.set(exchange, undefined)
-          if (guard.owner === 'route') return { onFinish: () => admission.closeRequest(slot) }
+          if (guard.owner === 'route' && slot !== undefined) {
+            keep(exchange, slot)
+            return { onFinish: closeKept }
+          }
           // The next route counts the request against the listener's limit again.
           admission.closeRequest(slot)
           return undefined

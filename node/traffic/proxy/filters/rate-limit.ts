@@ -17,13 +17,20 @@ import { limitOf, type Limit } from '../runtime/admission.ts'
 import { cancelDelay, delayRequest } from './rate-delay.ts'
 import { filtersNamed, type Owner } from '../../../config/filters/resolve.ts'
 import { rateLimitGuard } from '../guards/core-guards.ts'
+import { ExchangeSlot } from '../http/exchange-slot.ts'
+import { groupBucketsOf } from '../route/filter-plan.ts'
 import { oncePerGroup, type Decide } from '../guards/guard.ts'
 
 interface OwnedLimit {
   readonly limit: Limit
   readonly owner: Owner
   readonly decide: Decide
+  /** The name of the buckets that it shares by a `limitGroup`. */
+  readonly sharedBuckets: string | undefined
 }
+
+/** The shared buckets that have counted a request before it was routed again. */
+const earlierBuckets = new ExchangeSlot<readonly string[]>()
 
 function limitsOf(context: FilterContext): OwnedLimit[] {
   const { listener, route, policy, applied } = context
@@ -37,6 +44,7 @@ function limitsOf(context: FilterContext): OwnedLimit[] {
     limit: limitFor(filter.owner)!,
     owner: filter.owner,
     decide: oncePerGroup(rateLimitGuard, filter, pass, guardContextOf(context, filter)),
+    sharedBuckets: groupBucketsOf(filter.access, filter.settings),
   }))
 }
 
@@ -55,9 +63,15 @@ export const rateLimit: FilterFactory = (context) => {
       limits.some(({ plan }) => plan.value?.includes(`{cookie.${persistence.cookieName}}`)),
   )
   const cookie = prefixed && new PrefixCookie(prefixed.plan)
-  const wasCounted = (exchange: FilterExchange, { owner }: OwnedLimit): boolean =>
+  const wasCounted = (exchange: FilterExchange, { owner, sharedBuckets }: OwnedLimit): boolean =>
     owner === 'listener' ||
+    (sharedBuckets !== undefined && earlierBuckets.get(exchange)?.includes(sharedBuckets) === true) ||
     (owner === 'route' ? exchange.earlierRoutes.includes(context.route) : hasPassed(exchange, owner, 'rateLimit'))
+  const shared = owned.filter(({ sharedBuckets }) => sharedBuckets !== undefined)
+  const onReroute = (exchange: FilterExchange): undefined => {
+    const counted = shared.filter(({ decide }) => decide(exchange.client) !== 'admit')
+    earlierBuckets.set(exchange, [...(earlierBuckets.get(exchange) ?? []), ...counted.map((one) => one.sharedBuckets!)])
+  }
   const refuse = (exchange: FilterExchange, index: number, waitMs: number): number => {
     exchange.trail.explain(rules[index]!, detailOf(waitMs))
     exchange.reply(errorPages.rateLimited(waitMs), 'rate-limited')
@@ -70,6 +84,7 @@ export const rateLimit: FilterFactory = (context) => {
   return {
     rules,
     ...(limits.some(({ plan }) => plan.rate.delayAfter !== undefined) && { onFinish: cancelDelay }),
+    ...(shared.length > 0 && { onReroute }),
     onRequestHead(exchange, head) {
       if (isNodeTest(head, context.runtime)) return Verdict.continue
       const source = (exchange.source ??= admission.sourceOf(exchange.client.addressText))

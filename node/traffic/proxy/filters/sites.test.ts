@@ -153,6 +153,18 @@ test('bug: a rate limit of a group counts a request once, although the site and 
   for (const from of ['192.0.2.1', office, '10.0.0.8']) t.is(statuses('/a /a /a', { from }), 'ok ok 429', from)
 })
 
+test('bug: a request that is routed again counts once in a limit group', (t) => {
+  const access = { limitGroup: 'one' }
+  for (const limits of [{ rateLimit: hourly(2), access }, { access: { ...access, maxRequestsPerSource: 2 } }])
+    for (const [site, ofSecond] of [
+      [{}, limits],
+      [{ paths: [{ path: '/a', ...limits }] }, {}],
+    ]) {
+      const { statuses } = start(site, { routes: [{ ...again, ...limits }, route('a', ofSecond)] })
+      t.is(statuses('/again/a /again/a /again/a /a'), 'ok ok 429 429')
+    }
+})
+
 test('bug: a request counts once against the lowest `maxRequestsPerSource` of its group', (t) => {
   const limited = (access: object) => ({ access: { limitGroup: 'one', maxRequestsPerSource: 2, ...access } })
   const admitted = (ofSite: object, ofRoute: object, from = '192.0.2.1'): number => {
