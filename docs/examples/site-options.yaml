@@ -22,10 +22,7 @@ sites:
     serverTls: { authority: backend, serverName: web.internal }
     poolName: storefront # in the status and the metrics
     poolMaintenance: { body: <h1>Back soon</h1> } # sent while no server is available
-    canary:
-      servers: [127.13.135.12:9443]
-      percent: 10
-      poolMaintenance: { body: <h1>Back soon</h1> } # for the canary's share of the visitors
+    canary: { servers: [127.13.135.12:9443], percent: 10 }
     paths:
       # The listener's route would otherwise take this path.
       - { path: /status/shop, redirect: { location: /health }, before: [status] }

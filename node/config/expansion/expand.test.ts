@@ -176,6 +176,12 @@ test('certificate: auto orders the hosts, and the redirected names apart from th
   )
 })
 
+test('bug: a canary shows the outage page of its site, and stays in service during the maintenance of that pool', (t) => {
+  const canary = '    canary: {servers: [10.0.0.41:8080], percent: 1}\n'
+  const { pools } = expandedOf(read(`${shop}    poolMaintenance: {enabled: true, body: Back soon}\n${canary}`))
+  t.like(pools.find(({ name }) => name === 'shop-next').maintenance, { enabled: false, body: 'Back soon' })
+})
+
 test('a canary shares the requests of the site and of the paths that follow it, with the same settings', (t) => {
   const document = read(
     `${shop}      - {path: /slow, timeouts: {serverIdle: 5m}}\n    canary: {servers: [10.0.0.41:8080], percent: 99.9}\n`,

@@ -97,6 +97,13 @@ function poolOf(site: SiteEntry, owner: SiteEntry | EntryPath): Pool {
   })
 }
 
+export const canaryModelOf = (site: SiteEntry, declared: (name: string) => Pool | undefined): Pool =>
+  (site.servers === undefined && declared(modelPoolOf(site) ?? '')) || poolOf(site, site)
+
+/** A canary without available servers shows the page of the site's pool, but does not follow that pool into maintenance. */
+export const canaryPageOf = ({ maintenance }: Pool): Pool['maintenance'] =>
+  maintenance && { ...maintenance, enabled: false }
+
 /** @param declared finds a pool of the document */
 export function ownPoolsOf(site: SiteEntry, declared: (name: string) => Pool | undefined): OwnPool[] {
   const owners = [[site, ''] as const, ...(site.paths ?? []).map((path, at) => [path, `/paths/${at}`] as const)]
@@ -105,9 +112,10 @@ export function ownPoolsOf(site: SiteEntry, declared: (name: string) => Pool | u
     .map(([owner, field]) => ({ owner, field, pool: poolOf(site, owner) }))
   const { canary } = site
   if (canary?.servers === undefined) return pools
-  const model = (site.servers === undefined && declared(modelPoolOf(site) ?? '')) || poolOf(site, site)
+  const model = canaryModelOf(site, declared)
   const settings = without(model, 'description', 'discover', 'xds', 'managedBy', 'trackPool')
-  const own = { name: poolNameOf(site, canary), members: canary.servers, maintenance: canary.poolMaintenance }
+  const maintenance = canary.poolMaintenance ?? canaryPageOf(model)
+  const own = { name: poolNameOf(site, canary), members: canary.servers, maintenance }
   const pool = completed<Pool>(shapes.pool, { ...settings, ...own })
   return [...pools, { owner: canary, field: '/canary', pool }]
 }

@@ -11,7 +11,7 @@ import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
 import { asDeclared, type Expansion } from './expand.ts'
 import { originOf, sitesOn, type Origin } from './origins.ts'
-import { ownPoolsOf, withOwnPool, withoutTarget } from './own-pools.ts'
+import { canaryModelOf, canaryPageOf, ownPoolsOf, withOwnPool, withoutTarget } from './own-pools.ts'
 import { routingFieldNames, shapes } from './shapes.ts'
 import { completed } from './complete.ts'
 import { commonEnds } from '../values/list-edit.ts'
@@ -39,7 +39,9 @@ export function withSitePool(
 ): { readonly site: SiteEntry; readonly declared: readonly Pool[] } {
   const own = ownPoolsOf(site, find)
   const { owner, pool: old } = own.find((one) => one.pool.name === pool.name)!
-  const { members: servers, maintenance: poolMaintenance } = pool
+  const { members: servers, maintenance } = pool
+  const isInherited = 'percent' in owner && sameValue(maintenance, canaryPageOf(canaryModelOf(site, find)))
+  const poolMaintenance = isInherited ? undefined : maintenance
   const hasSameSettings = sameValue(without(old, 'members', 'maintenance'), without(pool, 'members', 'maintenance'))
   const fitted = isDeclared
     ? undefined

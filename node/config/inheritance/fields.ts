@@ -27,7 +27,7 @@ export const inheritedFields: Readonly<Record<string, FieldRule>> = {
   waf: {"by":"all","fields":{"enabled":{"inherited":false},"mode":{"default":"block"},"ruleSet":{"overrides":["exclusions"]},"paranoiaLevel":{"default":1},"anomalyThreshold":{"default":5},"exclusions":{"default":[],"addsUp":true},"maxInspectedBytes":{"default":131072},"oversizedBody":{"default":"reject"},"maxArguments":{"default":1000},"inspectionTimeout":{"default":"5s"},"failurePolicy":{"default":"closed"}}},
   challenge: {"by":"routes","fields":{"enabled":{"inherited":false},"requests":{},"per":{"default":"1m"},"difficulty":{"default":18},"clearanceTime":{"default":"1h"},"exempt":{"default":[]}}},
   responseRate: {"by":"all","fields":{"enabled":{"inherited":false},"bytesPerSecond":{"default":1048576},"afterBytes":{}}},
-  requestBuffering: {"by":"all","fields":{"enabled":{"inherited":false},"bodies":{"default":"without-length"},"maxBytes":{"default":4294967296},"oversizedBody":{"default":"reject"}}},
+  requestBuffering: {"by":"all","fields":{"enabled":{"inherited":false},"bodies":{"default":"without-length"},"maxBytes":{"default":4294967296},"oversizedBody":{"default":"reject","overrides":["maxBytes"]}}},
   replace: {"by":"all","fields":{"enabled":{"inherited":false},"rules":{"default":[]},"types":{"default":["text/html"]},"once":{"default":false},"ignoreCase":{"default":false}}},
   maintenance: {"by":"routes","fields":{"enabled":{"inherited":false},"allow":{"default":[]},"body":{}}},
   spiffe: {"by":"routes","fields":{"enabled":{"inherited":false},"allow":{},"header":{}}},

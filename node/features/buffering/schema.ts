@@ -23,11 +23,14 @@ const requestBuffering = FilterField(
       bufferBytes.bodyDefault,
       'The largest body that is buffered. `requestBuffers.maxDiskBytes` also limits it. So does `maxRequestBodyBytes`. With `oversizedBody: stream`, the default is 1 MiB.',
     ),
-    oversizedBody: OneOf(['reject', 'stream'], {
-      default: 'reject',
-      description:
-        'reject: a larger body gets 413. stream: it is forwarded as it arrives, and no length is added; the disk is not used, and `maxBytes` is at most 64 MiB. Use it only for members that read chunked bodies.',
-    }),
+    oversizedBody: annotated(
+      OneOf(['reject', 'stream'], {
+        default: 'reject',
+        description:
+          'reject: a larger body gets 413. stream: it is forwarded as it arrives, and no length is added; the disk is not used, and `maxBytes` is at most 64 MiB. Use it only for members that read chunked bodies.',
+      }),
+      { overrides: ['maxBytes'] },
+    ),
   },
   'Reads a request body into memory or onto disk before a member is chosen, and sends it with Content-Length. Left out: a body without a length is read whole, unless the pool has `protocol: http2`. gRPC calls and upgrades such as WebSockets are never buffered. Turn it off for other two-way streams. Haechi itself responds to `Expect: 100-continue`, and drops request trailers. `clientIdleTimeout` and `timeouts.request` apply while the body is read. A failed connection is retried with the whole body; once it is sent, `retries.maxBodyBytes` applies.',
   { guard: false, inheritedBy: 'all', appliesToRoutes: ['pool'], notApplicable: bufferingMessages.noMembers() },
