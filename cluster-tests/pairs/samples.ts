@@ -167,7 +167,11 @@ export const samples: Readonly<Record<string, Sample>> = {
   attempts: { fields: { retries: { statuses: [503] }, timeouts: { request: '1m' }, priority: 'high' } },
   respond: { fields: { respond: { body: cookie, variables: true } }, responds: 200 },
   redirect: { fields: { redirect: { location: `/to/${cookie}` } }, responds: 302 },
-  static: { fields: { static: { archive: 'site', fallback: '/index.html' } }, responds: 200 },
+  static: {
+    fields: { static: { archive: 'site', fallback: '/index.html' } },
+    filters: ['fallbackCaching'],
+    responds: 200,
+  },
 }
 
 /** The filters and route fields that need no sample, and why. */

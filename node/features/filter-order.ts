@@ -45,6 +45,8 @@ export const filterOrder = [
   'stickyCookie',
   // After header edits for a response, and before the cookies and cache directives that other filters depend on.
   'responseRules',
+  // After header edits for a response, so that it can remove the lifetime that they have set.
+  'fallbackCaching',
   'setHeaders',
   'rewrite',
   'rewriteResponse',

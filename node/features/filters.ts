@@ -46,6 +46,7 @@ import { rewriteLast } from '../traffic/proxy/filters/rewrite-last.ts'
 import { preloadScriptEngine, scriptResponses, scripts } from './scripts/filter/scripts.ts'
 import { spans } from './tracing/filter/spans.ts'
 import { spiffe, spiffeHeaders, spiffeSessions } from './spiffe/filter/spiffe.ts'
+import { fallbackCaching } from './static/filter/fallback.ts'
 import { staticFiles } from './static/filter/static.ts'
 import { stickyCookie } from '../traffic/proxy/filters/sticky-cookie.ts'
 import { deny } from '../traffic/proxy/filters/deny.ts'
@@ -71,6 +72,7 @@ export const filtersByName = {
   deny: perOwner('deny', deny),
   directoryPassword,
   forgedHeaders,
+  fallbackCaching,
   geo: perOwner('geo', geo),
   identityHeaders,
   listenerRuleRedirect,

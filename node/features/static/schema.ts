@@ -45,7 +45,9 @@ const StaticFiles = Type.Object(
           'The paths to look for, in order, such as `$path.html`. `$path` is the path after `rewrite`, and `$path/` is a directory. An entry such as `/cache$path` gets 403 for a file that another route guards, unless that guard covers all of `/cache`. Left out: `$path`, then `$path/`.',
       }),
     ),
-    fallback: Path('The file to serve when none is found, such as `/index.html`.'),
+    fallback: Path(
+      'The file to serve when none is found, such as `/index.html`. A name with a dot gets an HTML page with status 200 only if the request’s Accept lists `text/html`, and otherwise 404. The file gets no cache lifetime from `headers`.',
+    ),
     status: Type.Optional(
       Type.Integer({
         minimum: 400,

@@ -1,4 +1,5 @@
 /** Finds the file for each request of one route, and responds. A request waits only while an entry is loaded. */
+import { extname } from 'node:path/posix'
 import type { Message } from '../../../../messages/message.ts'
 import { fieldRule } from '../../../traffic/proxy/filters/core/rule.ts'
 import { Verdict, type FilterContext, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
@@ -10,6 +11,7 @@ import type { FilterRule } from '../../../traffic/proxy/telemetry/refusal-record
 import { staticFilesMessages } from '../messages/en.ts'
 import type { StaticSettings } from '../values.ts'
 import { Result } from './channel.ts'
+import { asksForPage, servesFallback } from './fallback.ts'
 import { FileResponse, type Presentation } from './file-response.ts'
 import { builtInTypes } from '../../../config/values/mime-types.ts'
 import { OtherRoutes, type Access } from './other-routes.ts'
@@ -57,6 +59,8 @@ export class FileServer {
   readonly #hasPool: boolean
   /** A directory without an index file gets 403, unless the default lookups have somewhere else to go. */
   readonly #needsIndex: boolean
+  /** The fallback is an HTML page with status 200, which a client that wants another file would take for that file. */
+  readonly #hasApplicationPage: boolean
   #notFound: LocalReply | undefined
 
   constructor(context: FilterContext, settings: StaticSettings, root: Root, counters: Float64Array) {
@@ -75,6 +79,12 @@ export class FileServer {
     this.#types = mimeTypes
       ? new Map([...builtInTypes, ...mimeTypes.map(({ extension, type }) => [extension, type] as const)])
       : builtInTypes
+    const fallbackType = this.#types.get(
+      extname(settings.fallback ?? '')
+        .slice(1)
+        .toLowerCase(),
+    )
+    this.#hasApplicationPage = status === 200 && fallbackType?.startsWith('text/html') === true
     this.#otherRoutes = new OtherRoutes(context)
     this.#guardedPaths = GuardedPaths.of(context)
     this.#hasPool = context.pools.length > 0 || Boolean(context.route!.poolMap)
@@ -110,6 +120,7 @@ export class FileServer {
       const step = this.#steps[search.step]!
       if (step.kind === 'index' && !search.foundDirectory) continue
       if (step.kind !== 'index' && search.foundDirectory && this.#needsIndex) break
+      if (step.kind === 'fallback' && this.#hasApplicationPage && !asksForPage(search.requestPath, head)) break
       const path = pathOfStep(step, search.filePath)
       if (path === undefined) continue
       const entry = loaded ?? this.#root.find(path)
@@ -175,6 +186,7 @@ export class FileServer {
         ? undefined
         : this.#refuse(exchange, 'method-not-allowed', staticFilesMessages.method)
     this.#counters[kind === 'fallback' ? Result.fallback : Result.file]!++
+    if (kind === 'fallback') servesFallback.set(exchange, true)
     const type = this.#types.get(file.extension) ?? this.#settings.defaultType
     const { route, listener } = this.#context
     if ((route!.responseRules ?? listener.plan.responseRules) !== undefined)

@@ -279,3 +279,46 @@ test('an encoded slash before a rewrite does not reach a refused file through a 
   t.regex(await get(proxy, '/v1%2Fsecret'), /^HTTP\/1.1 403/)
   t.regex(await get(proxy, '/v1%2Findex.html'), /^HTTP\/1.1 200/)
 })
+
+const browser = 'Accept: text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8\r\n'
+const caching = (value: string): object => ({
+  setResponse: [
+    { name: 'Cache-Control', value },
+    { name: 'CDN-Cache-Control', value: 'max-age=31536000' },
+  ],
+})
+
+test('bug: a missing asset gets 404, and a deep link gets the fallback page', async (t) => {
+  const proxy = proxyWith([{ static: { directory: writeSite(t), fallback: '/index.html' } }])
+  for (const fields of ['', 'Accept: */*\r\n', 'Accept: text/css,*/*;q=0.1\r\n', 'Accept: image/avif,image/*\r\n']) {
+    for (const path of ['/assets/a.js', '/assets/a%2Ejs?v=1', '/model.glb', '/.env'])
+      t.regex(await get(proxy, path, fields), /^HTTP\/1.1 404/, path)
+    for (const path of ['/orders/7', '/v1.2/orders', '/users/jane.doe/', '/find?q=a.js'])
+      t.regex(await get(proxy, path, fields), /^HTTP\/1.1 200.*index\.html$/s, path)
+  }
+  for (const path of ['/users/jane.doe', '/projects/vue.js'])
+    t.regex(await get(proxy, path, browser), /^HTTP\/1.1 200.*index\.html$/s, path)
+})
+
+test('an error page, a stand-in of another type and a fixed path in `tryFiles` are served for any name', async (t) => {
+  const directory = writeSite(t)
+  for (const [files, response] of [
+    [{ fallback: '/404.html', status: 404 }, /^HTTP\/1.1 404.*404\.html$/s],
+    [{ fallback: '/app.css' }, /^HTTP\/1.1 200.*app\.css$/s],
+    [{ tryFiles: ['$path', '$path/', '/index.html'] }, /^HTTP\/1.1 200.*index\.html$/s],
+  ] as const)
+    t.regex(await get(proxyWith([{ static: { directory, ...files } }]), '/themes/dark.css'), response)
+})
+
+test('bug: neither the fallback nor a 404 gets the cache lifetime of the files', async (t) => {
+  const files = { directory: writeSite(t), fallback: '/index.html' }
+  const proxy = proxyWith([{ static: files, headers: caching('max-age=31536000, immutable') }])
+  t.regex(await get(proxy, '/app.css'), /\nCache-Control: max-age=31536000, immutable\r/)
+  for (const page of [await get(proxy, '/assets/a.js', browser), await get(proxy, '/assets/chunk')]) {
+    t.regex(page, /^HTTP\/1.1 200.*Cache-Control: private, no-cache\r/s)
+    t.notRegex(page, /max-age/)
+  }
+  t.regex(await get(proxy, '/assets/a.js'), /^HTTP\/1.1 404.*\nCache-Control: no-store\r/s)
+  t.notRegex(await get(proxy, '/assets/a.js'), /max-age/)
+  t.regex(await get(proxyWith([{ static: files, headers: caching('no-store') }]), '/a'), /Cache-Control: no-store\r/)
+})

@@ -13,7 +13,9 @@ import { nestedHeaderEdits } from './core/settings.ts'
 const responseLines = new ExchangeSlot<readonly string[]>()
 
 /** Fields that error responses have already (`../http/message/errors.ts`). */
-const errorFields = ['content-type', 'x-haechi-error', 'x-haechi-reference', 'cache-control', 'retry-after']
+const ownErrorFields = ['content-type', 'x-haechi-error', 'x-haechi-reference', 'cache-control', 'retry-after']
+/** With the last two, a CDN would ignore the error's `no-store`. */
+const errorFields = [...ownErrorFields, 'cdn-cache-control', 'surrogate-control']
 
 /** Refuses a request whose response would lack its evaluated fields. It runs before any filter that responds. */
 export const responseHeaderValues: FilterFactory = (context) => {
