@@ -7,6 +7,8 @@ import { isHostName } from './values/host-name.ts'
 import { schemaFields } from './schema/fields.ts'
 import { annotationsOf } from './schema/base/parts.ts'
 import type { ConfigurationDocument } from './schema/document.ts'
+import type { SiteEntry } from './schema/site.ts'
+import { isCatchAll } from './sites/route-hosts.ts'
 import { featureRules } from './feature-rules.ts'
 import { migrate, storedForm } from './format/migrate.ts'
 import { survivesDowngrade } from './format/replaced-groups.ts'
@@ -38,6 +40,16 @@ const longNameLevels: readonly FieldLevel[] = [
   { field: '/pools/[]/discover/[]/overrides/[]/name', when: isLongOverride },
 ].map((rule) => ({ ...rule, level: 12 }))
 
+/** 0.8.0 accepts a site's `rewrite.prefix` only where a redirect or a route keeps it from having an effect. */
+const sitePrefixLevel: FieldLevel = {
+  field: '/sites/[]',
+  when(value) {
+    const { rewrite, redirect, routes = [] } = value as SiteEntry
+    return rewrite?.prefix !== undefined && !redirect && !routes.some((route) => isCatchAll({ ...route, hosts: [] }))
+  },
+  level: 12,
+}
+
 /**
  * The fields and values that the last release lacks. A new field has a `level` annotation in the schema; a new value of
  * an existing field needs a line here or in its feature's `levels`. The contents of a new object or list need neither.
@@ -45,6 +57,7 @@ const longNameLevels: readonly FieldLevel[] = [
 export const fieldLevels: readonly FieldLevel[] = [
   ...annotatedLevels,
   ...longNameLevels,
+  sitePrefixLevel,
   ...featureRules.flatMap(({ levels = [] }) => levels),
 ]
 

@@ -16,6 +16,7 @@ const maxPathLength = 1000
 function replacementsOf({ paths: [given], rewrite }: Route): Pick<RewriteResponse, 'location' | 'cookiePath'> {
   if (given === undefined || rewrite?.prefix === undefined) return none
   const [path, prefix] = [prefixOf(given), prefixOf(rewrite.prefix)]
+  if (path + prefix === '') return none
   if (/[$;]/.test(path + prefix) || Math.max(path.length, prefix.length) > maxPathLength) return none
   const below = (origin: string): Replacements => [
     // An application that knows its public path must not get it twice.
@@ -24,7 +25,7 @@ function replacementsOf({ paths: [given], rewrite }: Route): Pick<RewriteRespons
   ]
   // `//cdn.example.com/` is another host.
   const otherHosts = prefix === '' ? [{ from: '//', to: '//' }] : []
-  const cookieOfPath = prefix === '' ? { from: path, to: path } : { from: prefix, to: path }
+  const cookieOfPath = prefix === '' ? { from: path, to: path } : { from: prefix, to: path || '/' }
   return {
     location: [...below('http://$http_host'), ...below('https://$http_host'), ...otherHosts, ...below('')],
     cookiePath: [cookieOfPath, ...(prefix === '' ? [{ from: '/', to: `${path}/` }] : [])],

@@ -76,6 +76,12 @@ function rewriteOf(owner: SiteEntry | EntryPath): SiteEntry['rewrite'] {
   return (main ?? owner).rewrite
 }
 
+/** The path that servers get for their site's front page. */
+function frontPageOf(owner: SiteEntry | EntryPath): string {
+  const prefix = 'hosts' in owner && rewriteOf(owner) === owner.rewrite ? owner.rewrite?.prefix : undefined
+  return `${prefix?.replace(/\/+$/, '') ?? ''}/`
+}
+
 /** The pool of the `servers` of a site or path. */
 function poolOf(site: SiteEntry, owner: SiteEntry | EntryPath): Pool {
   const given = { ...defaults, ...settingsOf(site, owner) } as Partial<Pool>
@@ -83,6 +89,7 @@ function poolOf(site: SiteEntry, owner: SiteEntry | EntryPath): Pool {
   const { type = tls === undefined || tls.enabled === false ? 'http' : 'https', path } = healthCheck ?? {}
   const webCheck = (type === 'http' || type === 'https') && {
     host: rewrittenHost(firstExactHost(site), rewriteOf(owner)),
+    path: frontPageOf(owner),
     expectStatus: path === undefined ? healthStatuses.withoutPath : healthStatuses.withPath,
     ...webCheckTiming,
   }
