@@ -112,6 +112,7 @@ export const configMessages = defineMessages('config', {
   // Fields.
   expectedFoundNull: 'expected {{expected}}, found {{found}}; leave the field out to get its default',
   unknownField: 'is not a known field; valid fields: {{names}}',
+  unlistedField: 'is not a known field; see docs/reference/configuration.md',
   misspelledField: 'is not a known field; did you mean {{guess}}?',
   tooLong: 'expected at most {{max}} characters, found {{length}}',
   tooManyEntries: 'expected at most {{max}} entries, found {{length}}',

@@ -39,7 +39,7 @@ const bad: readonly (readonly [string, unknown, string, RegExp])[] = [
     'unknown top field, unlike any',
     { ...base, xyzzyxyz: 1 },
     '/xyzzyxyz',
-    /valid fields: haechi, vips, pools, listeners, failover/,
+    /^is not a known field; see docs\/reference\/configuration\.md$/,
   ],
   ['prototype key', JSON.parse('{"__proto__": {"a": 1}}'), '/__proto__', /not a known field/],
   ['constructor key', { constructor: 1 }, '/constructor', /not a known field/],
@@ -53,7 +53,7 @@ const bad: readonly (readonly [string, unknown, string, RegExp])[] = [
     'unknown failover field',
     { ...base, failover: { prefered: 'n1' } },
     '/failover/prefered',
-    /did you mean "preferredNode"|valid fields/,
+    /did you mean "preferredNode"/,
   ],
   [
     'preferred node in capitals',

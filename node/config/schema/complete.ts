@@ -14,6 +14,7 @@ import { readHost } from '../values/host-name.ts'
 import { durationLimits, durationPattern, patternText, type Problem } from './document.ts'
 import { nearest, withSuggestion } from '../values/suggest.ts'
 import { annotationsOf } from './base/parts.ts'
+import { likelyField } from './likely-field.ts'
 import { addressMessages } from '../../../messages/en/address.ts'
 import { hasValidSocketPath, isUnixAddress } from '../values/unix-address.ts'
 
@@ -73,7 +74,7 @@ export interface Reader {
 
 /** Whether a problem is about a field that the schema does not have: its key is at fault, not its value. */
 export function isUnknownField({ messageCoded }: Problem): boolean {
-  return messageCoded?.code === 'config.unknownField' || messageCoded?.code === 'config.misspelledField'
+  return ['config.unknownField', 'config.misspelledField', 'config.unlistedField'].includes(messageCoded?.code ?? '')
 }
 
 /** RFC 6901 §3. */
@@ -325,8 +326,7 @@ function compileObject(schema: SchemaNode, isRestricted: boolean): Reader {
       words: words(child),
     }
   })
-  const keys = properties.map((property) => property.key)
-  const keySet = new Set(keys)
+  const keySet = new Set(properties.map((property) => property.key))
   return {
     read(value, field, out) {
       if (typeof value !== 'object' || value === null || Array.isArray(value))
@@ -334,7 +334,7 @@ function compileObject(schema: SchemaNode, isRestricted: boolean): Reader {
       const given = value as Record<string, unknown>
       for (const key of Object.keys(given)) {
         if (out.full) return undefined
-        if (!keySet.has(key)) unknownField(out, field, key, keys, given)
+        if (!keySet.has(key)) out.add(`${field}/${pointerToken(key.slice(0, 200))}`, unknownField(key, schema, given))
       }
       const result: Record<string, unknown> = {}
       for (const { key, reader, optional, fallback, words } of properties) {
@@ -366,20 +366,14 @@ function completedDefault(key: string, schema: SchemaNode, reader: Reader): stri
   return JSON.stringify(completed)
 }
 
-function unknownField(
-  out: ProblemList,
-  field: string,
-  key: string,
-  keys: readonly string[],
-  given: Record<string, unknown>,
-): void {
-  const free = keys.filter((candidate) => !Object.hasOwn(given, candidate))
-  const suggestion = nearest(key, free) ?? nearest(key, keys)
-  const message =
-    suggestion === undefined
-      ? configMessages.unknownField({ names: keys })
-      : configMessages.misspelledField({ guess: JSON.stringify(suggestion) })
-  out.add(`${field}/${pointerToken(key.slice(0, 200))}`, message)
+/** A longer list of names is not read. */
+const maxListedFields = 10
+
+function unknownField(key: string, schema: SchemaNode, given: object): Message {
+  const guess = likelyField(key, schema, given)
+  if (guess !== undefined) return configMessages.misspelledField({ guess: JSON.stringify(guess) })
+  const names = Object.keys(schema.properties!)
+  return names.length > maxListedFields ? configMessages.unlistedField() : configMessages.unknownField({ names })
 }
 
 function words(schema: SchemaNode): Message {

@@ -29,7 +29,7 @@ export function withSuggestion(problem: Message, guess: string | undefined): Mes
 }
 
 /** Case and separators aside: `health_check` and `healthCheck` are the same word. */
-function fold(word: string): string {
+export function fold(word: string): string {
   return word.toLowerCase().replaceAll(/[^a-z0-9]/g, '')
 }
 

@@ -107,6 +107,7 @@ export const config: Translation<typeof configMessages> = {
 
   expectedFoundNull: '{{expected}}을(를) 입력하십시오. 기본값을 쓰려면 필드를 생략하십시오. 현재 값: {{found}}',
   unknownField: '알 수 없는 필드입니다. 사용할 수 있는 필드: {{names}}',
+  unlistedField: '알 수 없는 필드입니다. docs/reference/configuration.md를 참고하세요',
   misspelledField: '알 수 없는 필드입니다. 혹시 {{guess}}입니까?',
   tooLong: '{{max}}자 이하로 입력하십시오. 현재 {{length}}자입니다.',
   tooManyEntries: '항목은 {{max}}개까지 넣을 수 있습니다. 현재 {{length}}개입니다.',
