@@ -149,6 +149,7 @@ test('`site access` admits the denied clients that it names, but does not drop a
 
 test('site redirect hides the routes of the site that it redirects', async (t) => {
   const { cli } = await setUp(t.context)
+  t.like(await cli('site adopt shop.example --yes'), { code: 0 })
   for (const to of ['blog.example', 'off'])
     t.like(await cli(`site redirect shop.example ${to} --yes`), { code: 0, kinds: [] })
 })

@@ -25,6 +25,8 @@ for (const { name, size, ...options } of [
         await page.getByRole('dialog').waitFor({ state: 'detached' })
       }
       await page.goto('/sites/site-1.example.test')
+      await page.getByTestId('site-adopt').click()
+      await apply('adopt')
       await page.getByTestId('site-add-path').click()
       await page.getByTestId('path-path').fill('/api/*')
       await page.getByTestId('path-kind').selectOption('servers')

@@ -116,7 +116,7 @@ withBrowser('the YAML of a draft has the entry, and a fault in it is reported in
   })
 })
 
-withBrowser('a site in routes shows them with links, and a path’s target converts it in the preview', async (t) => {
+withBrowser('a site in routes shows them with links, and offers only Adopt for its routing', async (t) => {
   await opened({}, async ({ page, fixture }) => {
     const listener = { name: 'plain', address: '192.0.2.250', port: 80 }
     const routes = [{ name: 'wiki', hosts: ['wiki.test'], pool: 'shop' }]
@@ -125,16 +125,18 @@ withBrowser('a site in routes shows them with links, and a path’s target conve
     await page.getByTestId('site-routes').locator('a[href*="route=wiki"]').waitFor()
     await page.getByTestId('site-adopt').waitFor()
     await wholePage(page, 'site-in-routes')
-    const converts = page.getByTestId('site-preview').getByText(/entry wiki-test|wiki-test.*entry/)
+    for (const id of ['site-remove', 'site-canary']) t.is(await page.getByTestId(id).count(), 0, id)
+    await page.getByTestId('site-adopt').click()
+    await page.getByTestId('site-apply').click()
+    await page.getByTestId('site-remove').waitFor()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
     await page.getByTestId('site-add-path').click()
     await page.getByTestId('path-path').fill('/upload')
     await page.getByTestId('path-limit').fill('1 MB')
-    await page.locator('[data-testid=site-apply]:enabled').waitFor()
-    t.is(await converts.count(), 0)
     await page.getByTestId('path-timeout').fill('5m')
-    await converts.first().waitFor()
+    await page.getByTestId('site-preview').getByText('5m').waitFor()
     await page.getByTestId('site-apply').click()
-    await page.getByTestId('site-adopt').waitFor({ state: 'detached' })
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
     t.like(fixture.current.document.sites, [
       { pool: 'shop', paths: [{ maxRequestBodyBytes: 2 ** 20, timeouts: { serverIdle: '5m' } }] },
     ])

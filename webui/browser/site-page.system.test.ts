@@ -26,6 +26,12 @@ async function apply(page: Page): Promise<void> {
   await page.getByRole('dialog').waitFor({ state: 'detached' })
 }
 
+async function adopt(page: Page, name: string): Promise<void> {
+  await page.goto(`/sites/${name}`)
+  await click(page, 'site-adopt')
+  await apply(page)
+}
+
 for (const { name, ...options } of [
   { name: 'desktop', language: 'en', width: 1440 },
   { name: 'phone-ko', language: 'ko', width: 390 },
@@ -41,6 +47,7 @@ for (const { name, ...options } of [
         (old) => completed({ ...old, pools: [...old.pools, pool], listeners: [plain, secure, other] } as typeof old),
         'jobs',
       )
+      for (const name of [host, 'old.test']) await adopt(page, name)
       await page.goto(`/sites/${host}`)
       await click(page, 'site-add')
       await screenshot(page, `site-add-${name}`)
@@ -107,6 +114,7 @@ withBrowser(
   async (t) => {
     await opened({}, async ({ page, fixture, errors }) => {
       fixture.otherApplies(withSiteEntry, 'store')
+      await adopt(page, 'api.example.com')
       await page.route(/\/api\/v1\/(config|sites|sites\/[^/]+\/settings)$/, async (route) => {
         await sleep(1000)
         await route.continue()

@@ -1,6 +1,7 @@
 /** What an operator does next. A step notes the wish in the model, and returns the calls that make the change. */
 import type { ConfigurationDocument, ConfigView, Listener } from '../../../node/api/contract/types.ts'
 import { withExpandedEdits } from '../../../node/config/expansion/write-back.ts'
+import type { SiteSettings } from '../../../node/features/sites/api-schemas.ts'
 import { isSameGuard, isSamePort, office, outsider, partner } from './model.ts'
 import type { Guard, Intent, Port, Site } from './model.ts'
 import type { Stage } from './stage.ts'
@@ -108,6 +109,17 @@ const editList: Draw = ({ stage, intent, site }) => {
   return { title: `list ${intent.staff.join()}`, run: () => stage.change('PUT', '/access-lists/staff', list) }
 }
 
+/** Changes the routing of a site. As the refusal says, an operator first adopts one that consists of routes. */
+function patch({ stage, site, isRelease }: Situation, body: object): Step['run'] {
+  return async () => {
+    if (!isRelease && !(await stage.get<SiteSettings>(`${urlOf(site)}/settings`)).isEntry) {
+      site.isAdopted = true
+      await stage.change('POST', `${urlOf(site)}/adopt`)
+    }
+    await stage.change('PATCH', urlOf(site), body)
+  }
+}
+
 const editSite: Draw = (situation) => {
   const { stage, site, pick, history } = situation
   const kind = pick(['hosts', 'servers', 'rules'] as const)
@@ -118,7 +130,7 @@ const editSite: Draw = (situation) => {
     site.server = stage.servers[2 + history.length]!
   }
   const body = { [kind]: { hosts: site.hosts, servers: [`127.0.0.1:${site.server}`], rules }[kind] }
-  return { title: `edit ${JSON.stringify(body)}`, run: () => stage.change('PATCH', urlOf(site), body) }
+  return { title: `edit ${JSON.stringify(body)}`, run: patch(situation, body) }
 }
 
 const addAddress: Draw = (situation) => {
@@ -134,7 +146,7 @@ const addAddress: Draw = (situation) => {
     )
       return undefined
     plain!.sites.push(site.name)
-    return { title: 'end the redirect', run: () => stage.change('PATCH', urlOf(site), { https: { redirect: false } }) }
+    return { title: 'end the redirect', run: patch(situation, { https: { redirect: false } }) }
   }
   const port = pick(stage.ports.slice(2))
   const known = intent.endpoints.find((one) => isSamePort(one, port))
@@ -153,7 +165,7 @@ const addAddress: Draw = (situation) => {
             tls: false,
             ...place,
           })
-        : stage.change('PATCH', urlOf(site), { addAddress: place }),
+        : patch(situation, { addAddress: place })(),
   }
 }
 

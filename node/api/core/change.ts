@@ -116,8 +116,6 @@ export function submit(context: NodeContext, submission: Command, reply: Fastify
 /** What a request's user, headers and query contribute to `planChange`. */
 export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document' | 'source' | 'revision'> {
   const { dryRun = false } = request.query as Static<typeof ChangeQuery>
-  const { properties = {} } = (request.routeOptions.schema?.body ?? {}) as { readonly properties?: object }
-  const hasBypass = 'bypass' in properties
   return {
     principal: identityOfRequest(request),
     base: baseOf(request),
@@ -125,7 +123,6 @@ export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document
     form: formOf(request, baseOf(request)),
     dryRun,
     accept: acceptOf(request),
-    bypass: hasBypass ? (request.body as Pick<ChangeRequest, 'bypass'>).bypass : undefined,
   }
 }
 

@@ -8,7 +8,7 @@ import type { Effect } from './schemas.ts'
 export interface Accepted {
   /** Ids of effects, or `all`. */
   readonly accept?: readonly string[] | undefined
-  /** The routes that a site command was confirmed to bypass. The command itself refuses to open any other. */
+  /** The routes, listeners or refused paths whose guards a site command may skip. */
   readonly bypass?: readonly string[] | undefined
 }
 
@@ -27,8 +27,8 @@ export function effectOf({
 
 export function withAcceptance(effect: Effect, { accept = [], bypass = [] }: Accepted): Effect {
   const { id = '', kind, object, isHard } = effect
-  const isBypassed = (route: string): boolean =>
-    kind === 'guard-removed' ||
-    ((kind === 'guard-bypassed' || kind === 'route-shadowed') && object.endsWith(`/${route}`))
+  const isBypassed = (owner: string): boolean =>
+    (kind === 'guard-removed' || kind === 'guard-bypassed' || kind === 'route-shadowed') &&
+    (object === owner || object.endsWith(`/${owner}`))
   return (isHard && isAcceptedIn(accept, id)) || bypass.some(isBypassed) ? { ...effect, isAccepted: true } : effect
 }

@@ -14,6 +14,8 @@ import { isOfRule } from './guards.ts'
 import { isLeftBehind } from './left-servers.ts'
 import { isOtherLimit, isWidened, lossesOf, sharesServers, type GuardLoss } from './losses.ts'
 import { Model } from './model.ts'
+import { remedyFor } from './mount-remedy.ts'
+import type { MountLoss } from './mounts.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
 import { checksAddress, hidesRequests, nameOf, ownersOfOpaqueRules, unlimitedTrustIn } from './unchecked.ts'
@@ -384,7 +386,8 @@ class Assessment {
     )
   }
 
-  #hazardOf(kind: Kind, { first: { guard, guarded, open }, params, requests }: Opening): Hazard {
+  #hazardOf(kind: Kind, { first, params, requests }: Opening): Hazard {
+    const { guard, guarded, open } = first
     const { listeners, sites = [] } = this.#after.document
     const { isSite, name, part } = ownerOf(guard)
     const { listener } = open.view
@@ -400,12 +403,18 @@ class Assessment {
       isHard: kind !== 'access-widened',
       message:
         kind === 'guard-bypassed' && exampleOf(guarded) !== exampleOf(open)
-          ? exposureMessages.bypassed({ ...all, guarded: exampleOf(guarded) })
+          ? withRemedy(exposureMessages.bypassed({ ...all, guarded: exampleOf(guarded) }), first)
           : isWider
             ? exposureMessages.widened(all)
             : exposureMessages.removed(all),
     }
   }
+}
+
+/** Guards are never copied to a mount, so its author gets the lines to add. */
+function withRemedy(effect: Message, loss: GuardLoss | MountLoss): Message {
+  const paths = 'mappings' in loss ? remedyFor(loss) : []
+  return paths.length === 0 ? effect : exposureMessages.withPaths({ effect, host: loss.open.view.host, paths })
 }
 
 /** The fields of the guards whose kind has another name. */

@@ -19,7 +19,7 @@ import { namesOfSite, samplesFor } from './samples.ts'
 import { viewKey, type Trace, type View } from './view.ts'
 import type { Route } from '../../config/schema/document.ts'
 import { mayReroute } from '../../config/schema/rule-parts.ts'
-import { isGuard } from '../../config/values/guards.ts'
+import { isGuard, refusesByRule } from '../../config/values/guards.ts'
 import { setsPath } from '../../config/sites/rule-effects.ts'
 
 /** How many other names of each server a name is compared with. */
@@ -76,6 +76,7 @@ export class WaysAround {
       for (const loss of yield* this.#around(other, view, former, focus))
         if (!needsServers || sharesServers(loss.guarded, loss.open)) losses.push(loss)
     }
+    if (former?.isListed && !view.isListed) losses.push(...(yield* this.#pastDefaultRules(view, former)))
     if (view.host === unknownHost && neighbors.length >= maxNeighbors && neighbors.some((one) => one.hasGuards))
       this.incomplete.add(view)
     losses.push(...(yield* this.#byMounts(view, neighbors, former)))
@@ -87,6 +88,13 @@ export class WaysAround {
       ...(yield* this.#toGuardedPools(view, former, neighbors)),
       ...(former === undefined ? [] : yield* this.#byCommonRoute(view, former, others)),
     ]
+  }
+
+  /** A name that its site gives up goes where unknown hosts go. The listener's rules may still exempt it from refusals. */
+  *#pastDefaultRules(view: View, former: View): Steps<GuardLoss[]> {
+    if (!refusesByRule(view.listener)) return []
+    const losses = yield* this.#around(view.model.view(view.listener, unknownHost), view, former)
+    return losses.filter(({ guard }) => isOfRule(guard))
   }
 
   /** Only the ways through mounts. */

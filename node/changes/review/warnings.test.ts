@@ -148,11 +148,13 @@ test('a refused request that would get another refusal is no hard effect, unless
 test('maintenance that comes with a file is a hard effect, as is the removal of a site that has visitors', async (t) => {
   const { cli, apply } = await setUp(t.context)
   t.regex((await apply(documentOf({ route: { maintenance } }))).text, /because of a hard effect:\n.* 503/)
+  await cli('site adopt shop.example --yes')
   t.regex((await cli('site remove shop.example --yes')).text, /because of a hard effect:\n.* 404/)
 })
 
 test('bug: a change that the node refuses names --accept-effect, and that id is accepted', async (t) => {
   const { cli } = await setUp(t.context)
+  await cli('site adopt shop.example --yes')
   const { code, text } = await cli('site remove shop.example --yes')
   t.is(code, 1)
   t.notRegex(text, /`accept`|`strict`/)

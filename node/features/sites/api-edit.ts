@@ -15,7 +15,7 @@ import { authorize } from '../../changes/authorization/authorize.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { ClosedObject } from '../../observe/schema-kit.ts'
-import { SiteMoves } from './edit/guard-moves.ts'
+import { SiteMoves } from './adopt/guard-moves.ts'
 import { tryHealthPath } from './api-health-path.ts'
 import { tryNewServers } from './api-new-servers.ts'
 import {
@@ -31,26 +31,24 @@ import {
   SiteSettings,
 } from './api-schemas.ts'
 import { setAccess } from './edit/access.ts'
+import { checkAllowedClients } from './edit/allowed-clients.ts'
+import { bypassedOwners } from './edit/bypass.ts'
 import { setCanary } from './edit/canary.ts'
 import { SiteDraft } from './edit/draft.ts'
 import { editSite } from './edit/edit.ts'
-import { followMounts } from './edit/follow-mounts.ts'
 import { setMaintenance } from './edit/maintenance.ts'
-import { originOf } from './edit/origin.ts'
 import { previousOf } from './edit/previous.ts'
 import { removeSite } from './edit/removal.ts'
 import { settingsOf } from './edit/settings.ts'
 import { siteMessages } from './messages/en.ts'
 import { storeOf } from '../../traffic/certificates/selection.ts'
-import { resultsOf } from './edit/results.ts'
 
 type Change<Result> = (draft: SiteDraft) => Result | Promise<Result>
 
 interface Prepared<Result> {
   readonly document: ConfigurationDocument
   readonly preview: EditPreview
-  readonly hosts: readonly string[]
-  readonly results: readonly Message[]
+  readonly draft: SiteDraft
   readonly result: Result
   /** The pools in which a new server has passed its check. */
   readonly triedPools: readonly string[]
@@ -67,6 +65,9 @@ function addResults(app: FastifyInstance): WeakMap<FastifyRequest, readonly Mess
   return results
 }
 
+const removal = (reply: FastifyReply, query: RemovalQuery) => (draft: SiteDraft) =>
+  inSlices(removeSite(draft, { ...query, isAdministrator: hasRole(identityOfRequest(reply.request), 'administrator') }))
+
 export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): void {
   const { context } = options
   const routes = routesOf(app, 'configuration')
@@ -82,15 +83,16 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
   ) => {
     const next = await prepare(reply, context, host, change)
     if (next === undefined) return reply
-    results.set(reply.request, next.results)
+    const { draft, triedPools } = next
+    results.set(reply.request, draft.results)
     const intent = { ...editBy(reply.request, context), retiresServers: true }
-    const known = { intent, triedPools: next.triedPools, requestedRefusals: { hosts: next.hosts, statuses } }
+    const known = {
+      intent,
+      triedPools,
+      requestedRefusals: { hosts: draft.hosts, statuses },
+      bypass: bypassedOwners(draft),
+    }
     return applyDocument(reply.request, reply, options, expected, next.document, false, known)
-  }
-  const removal = (reply: FastifyReply, query: RemovalQuery) => async (draft: SiteDraft) => {
-    const origin = await inSlices(originOf(context.state(), draft.hosts))
-    const isAdministrator = hasRole(identityOfRequest(reply.request), 'administrator')
-    return inSlices(removeSite(draft, { ...query, origin, isAdministrator }))
   }
 
   routes.get(
@@ -117,7 +119,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     {
       summary: 'Change the names, servers, certificate, addresses, redirects or other settings of a site',
       description:
-        '`hosts` and `servers` replace their lists. New servers are tried first. New names and rules get the guards of the site.',
+        '`hosts` and `servers` replace their lists. New servers are tried first. A site that consists of routes must be adopted before its routing can change.',
       params,
       body: EditBody,
     },
@@ -170,7 +172,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     },
     ({ params: { host }, body }, reply, expected) =>
       apply(reply, expected, host, (draft) =>
-        inSlices(setCanary(draft, body, !hasRole(identityOfRequest(reply.request), 'operator'))),
+        inTurn(() => setCanary(draft, body, !hasRole(identityOfRequest(reply.request), 'operator'))),
       ),
   )
 
@@ -185,7 +187,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
       response: { 200: EditPreview },
     },
     async ({ params: { host }, body }, reply) =>
-      (await prepare(reply, context, host, (draft) => inSlices(setCanary(draft, body))))?.preview ?? reply,
+      (await prepare(reply, context, host, (draft) => inTurn(() => setCanary(draft, body))))?.preview ?? reply,
   )
 
   routes.get(
@@ -232,7 +234,6 @@ async function prepare<Result>(
   const draft = draftOf(reply, context, host)
   if (draft === undefined) return undefined
   const result = await change(draft)
-  await inSlices(followMounts(draft))
   const { out } = draft
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const read = await readDocument(draft.stored, active)
@@ -242,7 +243,7 @@ async function prepare<Result>(
       read.problems.map((one) => out.inRequest(one)),
     )
   const next = active.next(read.document)
-  const results = await inSlices(resultsOf(draft, next))
+  await inSlices(checkAllowedClients(draft, next))
   if (draft.hasNewHealthPath && out.problems.length === 0 && !context.state().isPassive)
     await tryHealthPath(draft, next, context)
   // A probe can carry a pool's credentials, so it is sent only for a caller who may make the change.
@@ -255,5 +256,5 @@ async function prepare<Result>(
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }
   const preview = { revision, host: draft.host, ...texts }
-  return { document: read.document, preview, hosts: draft.hosts, results, result, triedPools }
+  return { document: read.document, preview, draft, result, triedPools }
 }

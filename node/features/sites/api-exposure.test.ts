@@ -51,8 +51,12 @@ test('an apply or rollback that removes two guards passes only if it accepts bot
 
 test('a site command accepts the removal that it confirms with --bypass', async (t) => {
   const { cli } = await setUp(t.context)
+  t.regex((await cli('site rule shop.test /admin --remove')).text, /first run: haechi site adopt shop\.test$/m)
+  t.like(await cli('site adopt shop.test --yes'), { code: 0 })
+  for (const options of ['', ' --bypass shop-test-logs'])
+    t.regex((await cli(`site rule shop.test /admin --remove${options}`)).text, /--accept-effect guard-removed/)
   for (const options of [' --dry-run', '']) {
-    const { code, text } = await cli(`site rule shop.test /admin --remove --bypass admin${options}`)
+    const { code, text } = await cli(`site rule shop.test /admin --remove --bypass shop-test-admin${options}`)
     t.is(code, 0, text)
   }
 })

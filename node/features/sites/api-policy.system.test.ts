@@ -54,14 +54,15 @@ async function start({ context }: ExecutionContext<any>, sections: object) {
 test('requests set guards, and end them without a trace', async (t) => {
   const { send, stored, before } = await start(t, { listeners: [web([main], { pool: 'shop' })] })
   const rules = [{ path: '/admin', status: 451 }]
-  t.regex((await send('PATCH', site, { rules })).results.join(), /also applies to the IP address/)
+  t.like((await send('PATCH', `${site}?dryRun=true`, { rules })).effects, [{ kind: 'unknown-hosts-guarded' }])
+  await send('PATCH', site, { rules })
   await send('PUT', `${site}/maintenance`, { enabled: true, allow: ['10.0.0.1'] })
   t.is((await stored()).sites?.length, 1)
   t.like(await send('GET', `${site}/settings`), { rules, maintenance: { enabled: true, allow: ['10.0.0.1'] } })
   t.like(await send('GET', site), { maintenance: true })
   await send('PUT', `${site}/maintenance`, { enabled: true, allow: [] })
   await send('PUT', `${site}/maintenance`, { enabled: false })
-  await t.throwsAsync(send('PATCH', site, { removeRules: ['/admin'] }), { message: /bypass route shop-test-admin/ })
+  await t.throwsAsync(send('PATCH', site, { removeRules: ['/admin'] }), { message: /hard-effects.*guard-removed/ })
   await send('PATCH', site, { removeRules: ['/admin'], bypass: ['shop-test-admin'] })
   t.deepEqual(await stored(), before)
 })
@@ -90,14 +91,17 @@ const withRefusals = {
 
 test('bug: after new servers, the old ones behind the default pool keep the refused paths, but get no maintenance', async (t) => {
   const { send, stored, before } = await start(t, withRefusals)
+  await send('POST', `${site}/adopt`)
   const moveTo = (server: string) => send('PATCH', site, { servers: [server] })
   t.regex((await moveTo('192.0.2.7:80')).results.join(), /old servers in pool shop/)
   await moveTo('192.0.2.8:80')
-  t.notRegex((await send('PUT', `${site}/maintenance`, { enabled: true })).results.join(), /IP address/)
+  await send('PUT', `${site}/maintenance`, { enabled: true })
   const { opened, closed } = atOnce(compareGuards(revisionOf(before), revisionOf(await stored())))
   t.deepEqual([opened, closed.map(({ host }) => host)], [[], hosts])
   await send('PUT', `${site}/maintenance`, { enabled: false })
-  t.regex((await send('PATCH', site, { rules: [{ path: '/x', status: 403 }] })).results.join(), /IP address/)
+  const rules = [{ path: '/x', status: 403 }]
+  t.like((await send('PATCH', `${site}?dryRun=true`, { rules })).effects, [{ kind: 'unknown-hosts-guarded' }])
+  await send('PATCH', site, { rules })
   await send('PATCH', site, { removeRules: ['/x'], bypass: ['shop-test-x'] })
   await moveTo('192.0.2.1:80')
   t.like((await stored()).sites, [{ ...before.sites![0], formerPools: undefined }])
@@ -121,14 +125,16 @@ test('bug: a file is a hard effect if the old servers would serve a refused path
 
 test('bug: removing a site is a hard effect if its servers would serve a refused path by IP address', async (t) => {
   const { send } = await start(t, withRefusals)
-  await t.throwsAsync(send('DELETE', site), { message: /hard-effects.*127\.0\.0\.1:8080\/admin/ })
+  await send('POST', `${site}/adopt`)
+  await t.throwsAsync(send('DELETE', site), { message: /hard-effects.*:8080\/admin/ })
 })
 
 test('a rule below a refused path needs a confirmation, and its exception goes with it', async (t) => {
   const sites = [{ name: 'shop', hosts, paths: [{ path: '/api', deny: true }] }]
   const { send, stored, before } = await start(t, { sites, listeners: [web([main])] })
   const rules = [{ path: '/api/public', pool: 'blog' }]
-  await t.throwsAsync(send('PATCH', site, { rules }), { message: /wouldBypass/ })
+  await send('POST', `${site}/adopt`)
+  await t.throwsAsync(send('PATCH', site, { rules }), { message: /hard-effects.*guard-removed/ })
   await send('PATCH', site, { rules, bypass: ['shop-test-api'] })
   t.like((await stored()).sites![0]!.paths![1], { path: '/api/public', except: ['deny'] })
   await send('PATCH', site, { removeRules: ['/api/public'] })
@@ -159,6 +165,7 @@ test('the hosts of an entry are one site, and a name that leaves it for other se
   })
   t.like(await send('GET', '/sites'), [{ host: 'shop.test' }, { host: 'www.test', aliasOf: 'shop.test' }])
   t.deepEqual(maintenanceScopeOf(before), { sites: new Set(sites[0]!.hosts), pools: new Set(['shop']) })
+  await send('POST', `${site}/adopt`)
   await send('PATCH', site, { hosts: [...hosts, 'new.test'] })
   t.like(await stored(), {
     sites: [{ hosts: [...hosts, 'new.test'] }],
@@ -168,24 +175,24 @@ test('the hosts of an entry are one site, and a name that leaves it for other se
   t.is((await stored()).sites, undefined)
 })
 
-test('bug: a second port keeps the guards of routes and listener, and gets the new servers too', async (t) => {
+test('bug: a second port keeps the guards of its routes, and gets the new servers too', async (t) => {
   const rateLimit = { requests: 5 }
-  const listeners = [web([deny, { ...main, rateLimit }], { access, deny: ['office'] })]
+  const listeners = [web([deny, { ...main, rateLimit }])]
   const { send, expanded } = await start(t, { listeners })
+  await send('POST', `${site}/adopt`)
   await send('PATCH', site, secondAddress)
   await send('PATCH', site, { servers: ['192.0.2.7'] })
   const document = await expanded()
-  const routes = [
-    { paths: deny.paths, respond: deny.respond },
-    { rateLimit, pool: 'shop' },
-  ]
-  t.like(document.listeners[1], { port: 8081, access, deny: ['office'], routes })
+  t.like(document.sites, [{ rateLimit, paths: [{ path: '/.git', deny: true, status: 404 }], listeners: undefined }])
+  t.like(document.listeners[1], { port: 8081, routes: [{ pool: 'shop' }] })
   t.like(document.pools.find(({ name }) => name === 'shop')!.members, [{ address: '192.0.2.7' }, undefined])
 })
 
-test('a further listener that lacks the guards of the first needs a confirmation', async (t) => {
+test('a further listener that lacks the guards of the first is a hard effect', async (t) => {
   const { send } = await start(t, { listeners: [web([main], { access }), web([], { name: 'second', port: 8081 })] })
-  await t.throwsAsync(send('PATCH', site, secondAddress), { message: /listenerGuardsLost/ })
+  await send('POST', `${site}/adopt`)
+  await t.throwsAsync(send('PATCH', site, secondAddress), { message: /hard-effects.*guard-bypassed/ })
+  await send('PATCH', site, { ...secondAddress, bypass: ['web'] })
 })
 
 test('a stored copy stays as it is, so a stricter guard on its route is a hard effect', async (t) => {
@@ -206,11 +213,10 @@ test('adoption moves guards and copies in one revision, and lists what stays', a
     storedCopy,
   ]
   const { send, stored } = await start(t, { listeners: [web(routes, { pool: 'shop' })] })
-  await send('PATCH', site, { rules: [{ path: '/blog', pool: 'blog' }] })
-  t.like(await send('GET', `${site}/settings`), { isEntry: true, adoptable: 2 })
+  t.like(await send('GET', `${site}/settings`), { isEntry: false, adoptable: 2 })
   const preview = await send('GET', `${site}/adoption`)
   t.deepEqual(preview.warnings, [
-    'Route shop-test-no-trace of listener web keeps deny: path prefixes cannot express the conditions of the routes.',
+    'Route no-trace of listener web keeps deny: path prefixes cannot express the conditions of the routes.',
   ])
   t.like(await send('POST', `${site}/adopt`), { revision: preview.revision + 1 })
   const { sites, listeners } = await stored()
@@ -218,7 +224,10 @@ test('adoption moves guards and copies in one revision, and lists what stays', a
     {
       hosts,
       access,
-      paths: [{ path: '/blog' }, { except: ['access'], access: stricter }, { deny: true, status: 404 }],
+      paths: [
+        { except: ['access'], access: stricter },
+        { deny: true, status: 404 },
+      ],
     },
   ])
   t.false(listeners[0]!.routes.some((route) => route.access !== undefined || route.name === storedCopy.name))

@@ -41,7 +41,7 @@ export function sitePublishRoutes(app: FastifyInstance, options: RouteOptions): 
     async (request, reply, expected) => {
       const next = await prepare(request.body, context)
       if ('problems' in next) return invalid(reply, next.problems)
-      return applyDocument(request, reply, options, expected, next.document)
+      return applyDocument(request, reply, options, expected, next.document, false, { bypass: request.body.bypass })
     },
   )
 

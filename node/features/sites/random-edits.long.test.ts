@@ -7,13 +7,12 @@ import { createHash } from 'node:crypto'
 import { freePort } from '../../../testing/ports.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { referencesIn } from '../../config/sites/references.ts'
-import { nameLike } from '../../config/sites/route-hosts.ts'
 import { submissionErrors } from '../../config/submission/submission.ts'
 import { TestProxy } from '../../traffic/proxy/testing/proxy.ts'
 import { authority, materialOf } from '../../traffic/proxy/testing/tls.ts'
 import type { EditBody, SiteSettings } from './api-schemas.ts'
 import { setCanary } from './edit/canary.ts'
-import { outcomeOf, removal, type Change } from './testing/drafts.ts'
+import { converted, outcomeOf, removal, type Change } from './testing/drafts.ts'
 import { SiteDraft } from './edit/draft.ts'
 import { editSite } from './edit/edit.ts'
 import { setMaintenance } from './edit/maintenance.ts'
@@ -187,7 +186,7 @@ function putRule(situation: Situation): Edit {
 function removeRule(situation: Situation): Edit {
   const rules = situation.rules.filter(({ status }) => status === undefined || status === 451)
   if (rules.length === 0) return putRule(situation)
-  const { path, status } = pick(rules)
+  const { path } = pick(rules)
   const isRight = (old: Visit, now: Visit, after: readonly Visit[]): boolean => {
     if (!old.path.startsWith(path)) return now.reply === old.reply
     const parent = find(after, { ...old, path: path === '/api/v2' ? '/api/x' : '/' })
@@ -199,14 +198,7 @@ function removeRule(situation: Situation): Edit {
       find(after, { ...old, host: unknownHosts[0]! }).reply === now.reply
     return isLikeParent || isCommon || (old.path !== `${path}/x` && now.reply === old.reply)
   }
-  function* change(draft: SiteDraft) {
-    yield* draft.convert()
-    const refusals = draft.routes.filter(({ route }) => status && route.respond && route.paths[0] === path)
-    const names = refusals.map(({ route }) => route.name)
-    const bypass = status && names.length === 0 ? [nameLike(draft.hosts[0] + path)] : names
-    yield* editSite(draft, { removeRules: [path], bypass })
-  }
-  return { title: `remove rule ${path}`, change, isRight, next: { guards: guardsWith(situation, path) } }
+  return { ...patch({ removeRules: [path] }), isRight, next: { guards: guardsWith(situation, path) } }
 }
 
 function canaryStep(situation: Situation): Edit {
@@ -263,7 +255,7 @@ function drawEdit(situation: Situation, { pools }: ConfigurationDocument): Edit 
 /** The next document, or why the edit is refused. */
 function submit(before: ConfigurationDocument, host: string, edit: Edit): ConfigurationDocument | string {
   try {
-    const { document } = outcomeOf(before, host, store, edit.change)
+    const { document } = outcomeOf(converted(before, host, store), host, store, edit.change)
     return submissionErrors(revisionOf(document), revisionOf(before))[0]?.message ?? document
   } catch (error) {
     if (error.cause === undefined) throw error
@@ -271,13 +263,9 @@ function submit(before: ConfigurationDocument, host: string, edit: Edit): Config
   }
 }
 
-/** What a removal has left of a site, other than a route that keeps its names closed. */
+/** What a removal has left of a site. */
 function leftovers(before: ConfigurationDocument, after: ConfigurationDocument, hosts: readonly string[]): string[] {
-  const listeners = after.listeners.map((one) => ({
-    ...one,
-    routes: one.routes.filter(({ name }) => !/-removed(-\d+)?$/.test(name)),
-  }))
-  const text = JSON.stringify({ ...after, listeners })
+  const text = JSON.stringify(after)
   const [used, usedNow] = [before, after].map((one) => referencesIn(expandedOf(one), 'pool'))
   const pools = after.pools.map(({ name }) => name).filter((name) => used.has(name) && !usedNow.has(name))
   return [...hosts.filter((host) => text.includes(`"${host}"`)), ...pools]
@@ -295,12 +283,6 @@ async function faultOf(edit: Edit, situation: Situation, after: Visit[], named: 
   const { site, before, root } = situation
   const isRightForOther = (old: Visit, now: Visit): boolean => {
     if (unknownHosts.includes(now.host)) return isRightForUnknown(edit, situation, now, after)
-    // A site that mounts these servers at a path gets the refusal for the same content.
-    const isRefusedMount =
-      now.reply === '451' &&
-      serverOf(old) !== serverOf(find(before, { ...old, path: '/' })) &&
-      before.some((one) => one.host === root.host && one.reply === old.reply && find(after, one).reply === '451')
-    if (isRefusedMount && serverOf(old) !== undefined) return true
     if (named.map(concrete).includes(now.host) || old.reply === '404') return now.reply === old.reply
     return now.reply === find(after, { ...now, host: unknownHosts[0]! }).reply
   }

@@ -328,7 +328,7 @@ export async function applyDocument(
   expected: number,
   written: ConfigurationDocument,
   isBody: boolean = false,
-  known: Pick<ChangeRequest, 'intent' | 'triedPools' | 'requestedRefusals'> = {},
+  known: Pick<ChangeRequest, 'intent' | 'triedPools' | 'requestedRefusals' | 'bypass'> = {},
 ): Promise<FastifyReply> {
   const { context } = options
   const { comment = '' } = request.query as Static<typeof ChangeQuery>

@@ -1,6 +1,8 @@
 /** `site adopt`: makes entries of sites that live in routes, and moves the guards of their routes into their policies. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import { convertSites } from '../../../config/adoption/convert.ts'
+import { aliasesOf } from '../../../config/sites/reach.ts'
+import { namesBelow } from '../edit/entries.ts'
 import { siteMessages } from '../messages/en.ts'
 import { certificateFinder, type CertificateStore } from '../edit/certificate-choice.ts'
 import type { Findings } from '../edit/findings.ts'
@@ -16,9 +18,14 @@ export function* adopt(
 ): Steps<Adoption> {
   // Without their guards, more routes become paths.
   const guards = yield* adoptGuards(before, names, out)
+  // The sites below a wildcard may depend on its routes and certificate.
+  const below = namesBelow({
+    document: before.expanded,
+    hosts: names.flatMap((name) => aliasesOf(before.expanded, name)),
+  })
   const { document, converted, refused } = yield* convertSites(
     before.next(guards.document),
-    names,
+    [...names, ...below],
     certificateFinder(before.expanded, store),
   )
   out.steps.unshift(...converted.map(({ name, hosts }) => siteMessages.convertsSite({ name, hosts })))

@@ -38,7 +38,11 @@ export function SitePage() {
   const settings = useSiteSettings(host, isApplied ? current?.revision : undefined)
   if (document === undefined || routes === undefined)
     return failure === null ? <Waiting /> : <FailureNote error={failure} retry={retry} />
-  const site = settings && { host, settings }
+  const site = settings && {
+    host,
+    settings,
+    isInRoutes: !settings.isEntry && applied.some(({ isWritten }) => isWritten),
+  }
   const isEditable = site !== undefined && routes.every(({ listener }) => listener.managedBy === undefined)
   const hasSplit = site !== undefined && site.settings.shares.length > 1
   const others = (settings?.hosts ?? aliasesOf(document, host)).filter((name) => name !== host)
@@ -68,13 +72,13 @@ export function SitePage() {
       >
         {isEditable && <EditSite {...site} />}
         {isEditable && <SiteMaintenance {...site} />}
-        {isEditable && !hasSplit && <SiteCanary {...site} />}
+        {isEditable && !site.isInRoutes && !hasSplit && <SiteCanary {...site} />}
         {isApplied && !host.startsWith('*') && (
           <Button component={Link} href={`/explain?host=${encodeURIComponent(host)}`} variant="default">
             {t('page.refusals')}
           </Button>
         )}
-        {isEditable && <RemoveSite {...site} />}
+        {isEditable && !site.isInRoutes && <RemoveSite {...site} />}
       </PageHead>
       {site && <SiteState {...site} routes={routes} />}
       {hasSplit && (
@@ -88,9 +92,7 @@ export function SitePage() {
         </Panel>
       )}
       {routes.length > 0 && <SitePools routes={routes} />}
-      {isEditable && (
-        <AdoptSite {...site} isInRoutes={!site.settings.isEntry && applied.some(({ isWritten }) => isWritten)} />
-      )}
+      {isEditable && <AdoptSite {...site} />}
       <PolicyEditor
         key={wanted}
         isShown={(routes.length > 0 || hasPolicy) && (settings !== undefined || !isApplied)}

@@ -60,12 +60,11 @@ export function setAccess(draft: SiteDraft, body: AccessBody): void {
   const access = withClients(old, { allow, deny })
   const change = <Part extends object>(part: Part): Part => (access ? { ...part, access } : without(part, 'access'))
   changeEntry(draft, (one) => withoutSpareExceptions(path === '' ? change(one) : withPath(one, path, change), 'access'))
-  draft.allowedClients = body.allow ?? []
+  if (body.allow !== undefined) draft.allowed = { path, clients: body.allow }
   const place = host + path
   if (allow.length > 0) draft.results.push(siteMessages.resultAllowed({ place, clients: allow }))
   if (deny.length > 0) draft.results.push(siteMessages.resultDenied({ place, clients: deny }))
   if (allow.length + deny.length === 0) draft.results.push(siteMessages.resultNoClients({ place }))
-  else draft.guardedPaths.push(path)
   draft.results.push(...out.warnings)
 }
 

@@ -13,8 +13,8 @@ import type { Revision } from '../../../config/revision/revision.ts'
 
 /** A network passes if one of its addresses gets in on one listener, because deny lists and listeners may narrow it. */
 export function* checkAllowedClients(draft: SiteDraft, next: Revision): Steps {
-  const { allowedClients, guardedPaths, host, out } = draft
-  if (allowedClients.length === 0) return
+  const { allowed, host, out } = draft
+  if (allowed === undefined) return
   const [before, after] = [yield* Model.of(draft.original.revision), yield* Model.of(next)]
   const requests: (readonly [View, Probe])[] = []
   for (const view of yield* after.viewsOf(host)) {
@@ -22,10 +22,10 @@ export function* checkAllowedClients(draft: SiteDraft, next: Revision): Steps {
       before.listeners.find(({ name }) => name === view.listener.name)!,
       host,
     )
-    for (const probe of yield* servedProbes(former, guardedPaths[0]!)) requests.push([view, probe])
+    for (const probe of yield* servedProbes(former, allowed.path)) requests.push([view, probe])
   }
   const lists = [...new Set(requests.map(([view]) => view))].flatMap(({ prefixes }) => prefixes)
-  for (const [at, client] of allowedClients.entries()) {
+  for (const [at, client] of allowed.clients.entries()) {
     const prefixes = after.lists.get(client) ?? [client]
     const { clients } = yield* clientsFor([...lists, prefixes], [])
     const traces: Trace[] = []

@@ -1,5 +1,4 @@
 /** Sets the share of a site's requests that one pool gets. Pure. */
-import type { Steps } from '../../../base/slices/steps.ts'
 import { modelPoolOf, poolNameOf, usualPoolName } from '../../../config/expansion/own-pools.ts'
 import { reweighed, targetOf } from '../../../config/expansion/site-routes.ts'
 import { usesTable } from '../../../config/rules/persistence.ts'
@@ -28,8 +27,8 @@ import {
   type Endpoint,
 } from './servers.ts'
 
-/** @param isByGrant the caller may change only weights, so the site is not converted */
-export function* setCanary(draft: SiteDraft, body: CanaryBody, isByGrant: boolean = false): Steps {
+/** @param isByGrant the caller may change only weights, and no setting of a pool */
+export function setCanary(draft: SiteDraft, body: CanaryBody, isByGrant: boolean = false): void {
   const { percent, servers, finish = false } = body
   const { hosts, out } = draft
   if ((servers === undefined) === (body.pool === undefined))
@@ -38,7 +37,6 @@ export function* setCanary(draft: SiteDraft, body: CanaryBody, isByGrant: boolea
   if (finish && percent % 100 !== 0) return out.refuse('/percent', siteMessages.finishPercent())
   const field = servers === undefined ? '/pool' : '/servers'
   draft.isForced = body.force === true
-  if (!isByGrant) yield* draft.convert()
   const route = mainRouteOf(draft)
   const present = (route === undefined ? [] : poolsOf(route)).map((name) => draft.poolNamed(name)!)
   if (servers !== undefined && present.length === 0) return out.refuse(field, siteMessages.noSinglePool())
@@ -53,9 +51,9 @@ export function* setCanary(draft: SiteDraft, body: CanaryBody, isByGrant: boolea
   if (finish && splits.length === 0) return out.refuse(field, siteMessages.noCanary({ name: name ?? texts!.join() }))
   if (isStep && draft.entry === undefined && splits.every((one) => listsOnly(one, hosts)))
     stepOnRoutes(draft, splits, name!, percent)
-  else if (!(yield* draft.requireEntry(field))) return
+  else if (!draft.requireEntry(field)) return
   else if (splits.length === 0) name = start(draft, name ?? wanted!, percent, field)
-  else if (finish) yield* end(draft, name!, percent === 100, splits.includes(route!), field)
+  else if (finish) end(draft, name!, percent === 100, splits.includes(route!), field)
   else step(draft, name!, percent)
   if (name === undefined) return
   if (!finish && !isByGrant && draft.entry !== undefined) shareSessions(draft)
@@ -143,7 +141,7 @@ function shareSessions(draft: SiteDraft): void {
 }
 
 /** @param isMain false: only some paths have the split */
-function* end(draft: SiteDraft, name: string, takesOver: boolean, isMain: boolean, field: string): Steps {
+function end(draft: SiteDraft, name: string, takesOver: boolean, isMain: boolean, field: string): void {
   const entry = draft.entry!
   const canary = entry.canary && poolNameOf(entry, entry.canary)
   const main: Pool | undefined = mainPoolOf(draft)
@@ -153,7 +151,7 @@ function* end(draft: SiteDraft, name: string, takesOver: boolean, isMain: boolea
   else if (winner === canary && entry.canary?.servers !== undefined && entry.servers !== undefined) {
     if (canMergeSessions(main!)) {
       draft.edit(ended)
-      yield* setMembers(draft, mainPoolOf(draft)!, entry.canary.servers, defaultDrainMs)
+      setMembers(draft, mainPoolOf(draft)!, entry.canary.servers, defaultDrainMs)
     } else {
       if (isSticky(main!)) draft.out.warnings.push(siteMessages.sessionsEnd({ servers: serversOf(draft, main!) }))
       draft.edit(() => ({ ...ended(entry), servers: entry.canary!.servers! }), field)

@@ -44,14 +44,19 @@ export function* redirectTo(draft: SiteDraft, text: string): Steps {
   const entry = draft.entry!
   if (text === '') {
     if (entry.redirect === undefined) return out.refuse(field, siteMessages.notRedirected({ host: draft.host }))
-    if (!hasRouting(without(entry, 'redirect')))
-      return void (yield* removeSite(draft, { origin: undefined, isAdministrator: false }))
+    if (!hasRouting(without(entry, 'redirect'))) return void (yield* removeSite(draft, { isAdministrator: false }))
     draft.edit(() => without(entry, 'redirect'), field)
     return void draft.results.push(siteMessages.resultNames({ hosts }))
   }
   const hasScheme = /^https?:\/\//i.test(text)
   const given = URL.parse(hasScheme ? text : `https://${text}`)
-  if (given === null || given.href !== `${given.origin}/` || !/^\w[\w.-]*$/.test(given.hostname))
+  // `https:///app` would be read as the host `app`.
+  if (
+    given === null ||
+    /^(https?:\/\/)?[/\\]/i.test(text) ||
+    given.href !== `${given.origin}/` ||
+    !/^\w[\w.-]*$/.test(given.hostname)
+  )
     return out.refuse(field, siteMessages.invalidHost({ text }))
   if (hosts.includes(given.hostname)) return out.refuse(field, siteMessages.redirectsLoop({ url: given.href }))
   const target = hasScheme || given.port !== '' ? given : new URL(siteOf(document, given.hostname)?.url ?? given)

@@ -1,7 +1,5 @@
 /** A site in a document that is being changed. Pure. */
 import type { Message } from '../../../../messages/message.ts'
-import type { Steps } from '../../../base/slices/steps.ts'
-import { convertSites } from '../../../config/adoption/convert.ts'
 import type { Expansion } from '../../../config/expansion/expand.ts'
 import { hasRouting, routeNameIn } from '../../../config/expansion/site-routes.ts'
 import { withExpandedEdits } from '../../../config/expansion/write-back.ts'
@@ -14,8 +12,7 @@ import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { without } from '../../../config/values/fields.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { siteMessages } from '../messages/en.ts'
-import { certificateFinder, type CertificateStore } from './certificate-choice.ts'
-import { namesBelow } from './entries.ts'
+import type { CertificateStore } from './certificate-choice.ts'
 import { Findings } from './findings.ts'
 import type { Revision } from '../../../config/revision/revision.ts'
 
@@ -42,13 +39,9 @@ export class SiteDraft {
   readonly original: Pick<SiteDraft, 'revision' | 'stored' | 'document' | 'hosts'>
   /** What holds after the change. */
   readonly results: Message[] = []
-  /** The paths that get a guard. The empty one is the whole site. */
-  readonly guardedPaths: string[] = []
-  /** The paths that the edit forwards by a rule, each with its field of the request. */
-  readonly forwardedPaths = new Map<string, string>()
-  /** The clients that the edit allows at `guardedPaths`. */
-  allowedClients: readonly string[] = []
-  /** The routes whose guards the user has agreed to bypass, and those for which that was needed. */
+  /** The clients that the edit allows, and where. The empty path is the whole site. */
+  allowed: { readonly path: string; readonly clients: readonly string[] } | undefined
+  /** The routes whose guards the user has agreed to bypass, and those for which `skipGuard` has asked. */
   readonly bypass = { confirmed: [] as readonly string[], needed: new Set<string>() }
   /** The pools of the document that the site moves away from. */
   readonly leftPools: string[] = []
@@ -62,8 +55,6 @@ export class SiteDraft {
   host: string
   /** All its names, in lower case. */
   hosts: readonly string[]
-  #isConverted = false
-  #obstacle: Message | undefined
 
   /** Undefined: the host is no site. */
   static of(revision: Revision, name: string, store: CertificateStore): SiteDraft | undefined {
@@ -172,41 +163,22 @@ export class SiteDraft {
     this.replaceEntry(entry, change(entry))
   }
 
-  /**
-   * Makes an entry of a site that lives in routes. The sites below a wildcard get one too, because they may depend on
-   * its routes and certificate. Call it before any other change.
-   * @returns whether the site has an entry
-   */
-  *convert(): Steps<boolean> {
-    const { redirector, host, hosts, document, out } = this
-    if (redirector !== undefined) this.#obstacle = siteMessages.redirectedName({ site: redirector.hosts[0]! })
-    else if (!this.#isConverted) {
-      this.#isConverted = true
-      const result = yield* convertSites(
-        this.revision,
-        [host, ...namesBelow(this)],
-        certificateFinder(document, this.store),
-      )
-      this.stored = result.document
-      for (const { name, hosts: names } of result.converted)
-        out.steps.push(siteMessages.convertsSite({ name, hosts: names }))
-      for (const [name, cause] of result.refused)
-        if (hosts.includes(name)) this.#obstacle = cause
-        else out.warnings.push(siteMessages.staysInRoutes({ host: name, cause }))
-    }
-    return this.entry !== undefined
-  }
-
-  /** As `convert`, but refuses the change if the site cannot be converted. */
-  *requireEntry(field: string): Steps<boolean> {
-    if (yield* this.convert()) return true
-    this.out.refuse(field, siteMessages.notAnEntry({ cause: this.#obstacle! }))
+  /** Whether the site has an entry. If not, the change is refused: only `site adopt` makes one of routes. */
+  requireEntry(field: string): boolean {
+    if (this.entry !== undefined) return true
+    const { redirector, host } = this
+    this.out.refuse(
+      field,
+      redirector === undefined
+        ? siteMessages.notAnEntry({ host })
+        : siteMessages.redirectedName({ host, site: redirector.hosts[0]! }),
+    )
     return false
   }
 
-  /** Notes that a change takes requests away from a guard. It is refused unless the user has confirmed that. */
+  /** Refuses the change, unless the user has confirmed that it skips this route. Only for harm that no hard effect reports. */
   skipGuard(route: string, listener: string): void {
-    // A route of the entry may be named as it is written there, or as it was before the conversion.
+    // A route of the entry may be named as it is written there.
     const site = this.entry?.name ?? ''
     const confirmed = this.bypass.confirmed.find((name) => name === route || routeNameIn(site, name) === route)
     this.bypass.needed.add(confirmed ?? route)

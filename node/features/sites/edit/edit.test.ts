@@ -11,11 +11,10 @@ import { maintenanceScopeOf } from '../../../config/filters/maintenance.ts'
 import type { EditBody, RemovalQuery, PublishBody } from '../api-schemas.ts'
 import { publish } from '../publish/publish.ts'
 import { setCanary } from './canary.ts'
-import { historyOf, outcomeOf, removal, type Change } from '../testing/drafts.ts'
+import { converted as convertedIn, openingsOf, outcomeOf, removal, type Change } from '../testing/drafts.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { setMaintenance } from './maintenance.ts'
-import { type Origin, originOf } from './origin.ts'
 import { settingsOf } from './settings.ts'
 import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
@@ -32,7 +31,6 @@ const access = { allowSources: ['10.0.0.0/8'] }
 const main = { name: 'main', hosts: [shop], pool: 'shop' }
 const deny = { name: 'deny', paths: ['/admin'], respond: { status: 403 } }
 const newAccount = { agreeToTerms: true, directory: 'https://127.0.0.1/dir' }
-const refused = { message: '/bypass site.wouldBypass' }
 
 function valid(input: object): ConfigurationDocument {
   const pools = [
@@ -46,26 +44,34 @@ function valid(input: object): ConfigurationDocument {
 
 const changed = (document: ConfigurationDocument, change: Change, host = shop) =>
   outcomeOf(document, host, store, change).document
-const converted = (document: ConfigurationDocument) => changed(document, (draft) => draft.convert())
+const converted = (document: ConfigurationDocument, host = shop) => convertedIn(document, host, store)
+const adoptedAnd = (document: ConfigurationDocument, change: Change, host = shop) =>
+  outcomeOf(converted(document, host), host, store, change)
+const edit =
+  (body: EditBody): Change =>
+  (draft) =>
+    editSite(draft, body)
+/** The hard effects that stop a change of the adopted site. */
+const openings = (document: ConfigurationDocument, change: Change) => openingsOf(adoptedAnd(document, change)).join()
 const withRoutes = (routes: object[], fields = {}) => valid({ listeners: [{ ...https, ...fields, routes }] })
 const listenerIn = (document: ConfigurationDocument) => expandedOf(document).listeners[0]!
 const routesIn = (document: ConfigurationDocument) => listenerIn(document).routes
 const poolsIn = (document: ConfigurationDocument) => expandedOf(document).pools
 const edited = (document: ConfigurationDocument, body: EditBody, host = shop) =>
-  changed(document, (draft) => editSite(draft, body), host)
-const removed = (document: ConfigurationDocument, query: RemovalQuery = {}, origin?: Origin) =>
-  changed(document, removal(query, origin))
+  adoptedAnd(document, edit(body), host).document
+const removed = (document: ConfigurationDocument, query: RemovalQuery = {}) =>
+  adoptedAnd(document, removal(query)).document
 const published = (before: ConfigurationDocument, body: Partial<PublishBody>) =>
   valid(
     atOnce(publish(revisionOf(before), store, { hosts: [shop], servers: ['192.0.2.9'], monitor: {}, ...body })).site!
       .input,
   )
 
-const acme = { accounts: [{ name: 'ca', ...newAccount }], certificates: [{ name: 'blog', hosts: ['blog.test'] }] }
-const roundTrips: Record<string, [object, Partial<PublishBody>]> = {
-  'a new VIP and account': [{ vips: [] }, { newVip: '192.0.2.5', acme: { newAccount } }],
-  'an unused account': [{ acme: { accounts: acme.accounts } }, { acme: {}, hosts: [shop, www] }],
-  'an empty listener': [{ listeners: [https], monitors: [] }, { certificate: 'wild' }],
+const acme = { accounts: [{ name: 'ca', ...newAccount }] }
+const roundTrips: Record<string, [object, Partial<PublishBody>, remove?: string]> = {
+  'a new VIP and account': [{ vips: [] }, { newVip: '192.0.2.5', acme: { newAccount } }, 'vip/main,account/main'],
+  'an unused account': [{ acme }, { acme: {}, hosts: [shop, www] }],
+  'an empty listener': [{ listeners: [https] }, { certificate: 'wild' }],
   'a default pool': [
     { listeners: [{ ...https, pool: 'old', tls: { certificates: ['other'] } }] },
     { certificate: 'wild' },
@@ -74,22 +80,82 @@ const roundTrips: Record<string, [object, Partial<PublishBody>]> = {
     { listeners: [{ ...https, routes: [deny, { name: 'all', pool: 'old', access }] }] },
     { certificate: 'own' },
   ],
-  'a second account': [{ listeners: [https], acme }, { acme: { newAccount: { ...newAccount, email: 'a@a.test' } } }],
   'plain HTTP': [{}, { tls: false }],
 }
-for (const [title, [input, body]] of Object.entries(roundTrips)) {
+for (const [title, [input, body, remove = '']] of Object.entries(roundTrips)) {
   test(`publishing and removing gives the document from before: ${title}`, (t) => {
     const before = valid(input)
     const after = published(before, body)
-    t.deepEqual(removed(after, {}, { before, after }), before)
+    t.deepEqual(removed(after, { remove }), before)
   })
 }
 
-test('the revision that added a site is found at any distance', (t) => {
-  const [absent, present] = [valid({}), withRoutes([main])]
-  for (let first = 2; first <= 40; first++) {
-    const documents = Array.from({ length: 40 }, (_, at) => ({ ...(at + 1 < first ? absent : present) }))
-    t.is(atOnce(originOf(historyOf(documents), [shop]))?.after, documents[first - 1])
+test('a removal keeps the VIP, the ACME account and a declared listener, which the next site can use', (t) => {
+  const after = removed(published(valid({ vips: [] }), { newVip: '192.0.2.5', acme: { newAccount } }))
+  t.like(after, { vips: [{ name: 'main' }], acme: { accounts: [{ name: 'main' }] }, sites: undefined })
+})
+
+test('bug: a removal after a rename takes the passwords that only this site asks for', (t) => {
+  const users = [{ name: 'ann', passwordHash: '{SHA}qUqP5cyxm6YcTAhz05Hph5gvu9M=' }]
+  const authProviders = { basic: ['own', 'common', 'spare'].map((name) => ({ name, users })) }
+  const paths = [{ path: '/admin', auth: { provider: 'common' } }]
+  const sites = [
+    { name: 'shop', hosts: [shop], pool: 'shop', auth: { provider: 'own' }, paths },
+    { name: 'blog', hosts: ['blog.test'], pool: 'old', paths },
+  ]
+  const renamed = edited(valid({ authProviders, sites }), { hosts: [www] })
+  const providersAfter = (query: RemovalQuery) =>
+    changed(renamed, removal(query), www).authProviders!.basic.map(({ name }) => name)
+  t.deepEqual(providersAfter({}), ['common', 'spare'])
+  t.deepEqual(providersAfter({ keep: 'provider/own' }), ['own', 'common', 'spare'])
+})
+
+test('bug: the redirects of paths follow a rename, on the site and on others, and keep other hosts', (t) => {
+  const redirectsTo = (host: string) => [
+    { path: '/a', redirect: { host, prefix: '/new' } },
+    { path: '/b', redirect: { location: `http://${host}:8080/new?from=${shop}` } },
+    { path: '/c', redirect: { location: `http://${shop}.example/` } },
+  ]
+  const sitesWith = (host: string) => [
+    { name: 'shop', hosts: [host], pool: 'shop', paths: redirectsTo(host) },
+    { name: 'blog', hosts: ['blog.test'], pool: 'old', paths: redirectsTo(host) },
+  ]
+  t.deepEqual(edited(valid({ sites: sitesWith(shop) }), { hosts: [www] }), valid({ sites: sitesWith(www) }))
+})
+
+test('a site that consists of routes names `site adopt` for each change of its routing', (t) => {
+  const changes = [
+    edit({ hosts: [shop, www] }),
+    edit({ certificate: 'next' }),
+    edit({ pool: 'old' }),
+    edit({ rules: [{ path: '/api', pool: 'old' }] }),
+    edit({ removeRules: ['/blog'] }),
+    edit({ pathLimits: { path: '/api', timeout: '5m' } }),
+    edit({ https: { redirect: true } }),
+    edit({ addAddress: { httpsPort: 8443 } }),
+    edit({ redirectTo: www }),
+    (draft) => setCanary(draft, { pool: 'old', percent: 5 }),
+    removal(),
+  ]
+  for (const change of changes) {
+    const { cause } = t.throws(() => changed(withRoutes([blog, main]), change))
+    t.regex(cause, /first run: haechi site adopt shop\.a\.test$/)
+    t.notThrows(() => adoptedAnd(withRoutes([blog, main]), change))
+  }
+})
+
+test('the policy, maintenance and servers of a site that consists of routes change, and its routes stay', (t) => {
+  const before = withRoutes([blog, main])
+  for (const change of [
+    edit({ servers: ['192.0.2.22:80'] }),
+    edit({ sticky: 'cookie', healthPath: '/up' }),
+    edit({ errorPage: { body: 'Sorry' } }),
+    edit({ rules: [{ path: '/admin', status: 403 }] }),
+    (draft) => setMaintenance(draft, { enabled: true }),
+  ]) {
+    const after = changed(before, change)
+    t.notDeepEqual(after, before)
+    t.deepEqual([after.listeners, settingsIn(after).isEntry], [before.listeners, false])
   }
 })
 
@@ -100,39 +166,39 @@ test('removal keeps what others use, and refuses a misspelled part', (t) => {
   t.throws(() => removed(withRoutes([main]), { keep: 'pool/shpo' }), { message: '/keep site.noPart' })
 })
 
-test('guarded requests do not fall through after a site or a name is removed', (t) => {
-  const blocked = [{ hosts: [shop], respond: { status: 404 } }]
+test('a removed site or name that would reach its servers without its guards is a hard effect', (t) => {
   const wildcard = { name: 'all', hosts: ['*.a.test'], pool: 'shop' }
   const guarded = withRoutes([{ ...main, access }], { pool: 'shop' })
-  t.like(routesIn(removed(guarded)), blocked)
-  t.like(routesIn(removed(withRoutes([{ ...deny, hosts: [shop] }, main, wildcard]))), blocked)
-  t.like(routesIn(edited(guarded, { hosts: [www] })), blocked)
-  t.deepEqual(routesIn(removed(guarded, { remove: 'guard/secure' })), [])
   const routes = [{ name: 'up', hosts: [shop], redirect: { scheme: 'https' } }]
   const plain = { name: 'plain', vip: 'main', port: 80, pool: 'shop', routes }
-  t.like(routesIn(removed(valid({ listeners: [plain, { ...https, routes: [{ ...main, access }] }] }))), blocked)
+  for (const [before, change] of [
+    [guarded, removal()],
+    [guarded, edit({ hosts: [www] })],
+    [withRoutes([{ ...deny, hosts: [shop] }, main, wildcard]), removal()],
+    [withRoutes([{ ...main, rules: [refusingRule] }], { pool: 'shop' }), removal()],
+    [valid({ listeners: [plain, { ...https, routes: [{ ...main, access }] }] }), removal()],
+  ])
+    t.regex(openings(before, change), /^guard-(removed|bypassed): .*shop\.a\.test/)
 })
 
-test('a new name gets the deny routes of the site, also those of a wildcard or a pattern', (t) => {
+test('a new name gets the deny routes of the site, and one that would lack a route’s guard is a hard effect', (t) => {
   const hosts = [shop, www]
   t.like(routesIn(edited(withRoutes([{ ...deny, hosts: [shop] }, main]), { hosts })), [{ hosts }, { hosts }])
-  for (const scope of [{ hosts: ['*.a.test'] }, { match: { hostRegex: '^shop' } }])
-    t.like(reachedRoutes(listenerIn(edited(withRoutes([{ ...deny, ...scope }, main]), { hosts })), www), [
-      { paths: ['/admin'], respond: { status: 403 } },
-      { pool: 'shop' },
-    ])
+  const site = { name: 'shop', hosts: [shop], certificate: 'wild', pool: 'shop' }
+  for (const scope of [{ hosts: ['*.a.test'] }, { match: { hostRegex: '^shop' } }]) {
+    const before = withSites({ routes: [{ ...deny, ...scope }] }, site)
+    t.regex(openings(before, edit({ hosts })), /^guard-bypassed: .*www\.b\.test\/admin/)
+  }
 })
 
 test('a new name is refused if it is taken, skips a guard or has no certificate', (t) => {
   const body = { hosts: [shop, www] }
   const other = { name: 'other', hosts: ['*.b.test'], pool: 'old', access }
-  t.throws(() => edited(withRoutes([{ ...other, hosts: [www] }, main]), body), { message: '/hosts site.hostTaken' })
-  for (const routes of [
-    [main, other],
-    [other, main],
-  ])
-    t.throws(() => edited(withRoutes(routes), body), refused)
-  t.notThrows(() => edited(withRoutes([main, other]), { ...body, bypass: ['other'] }))
+  t.throws(() => edited(withRoutes([{ ...other, hosts: [www] }, main]), body), {
+    message: '/hosts siteRule.hostInRoute',
+  })
+  t.is(openings(withRoutes([main, other]), edit(body)), '')
+  t.regex(openings(withRoutes([main, { ...other, pool: 'shop' }]), edit(body)), /^guard-removed: .*www\.b\.test/)
   const single = withRoutes([main], { tls: { certificates: ['own', 'other'] } })
   t.throws(() => edited(single, body), { message: '/certificate site.needsCertificate' })
   t.deepEqual(edited(single, { ...body, certificate: 'wild' }).listeners[0]!.tls!.certificates, ['wild', 'other'])
@@ -188,7 +254,7 @@ test('a rule goes between longer and shorter prefixes, and inherits the guards o
     { paths: [], access },
   ])
   t.deepEqual(edited(after, { removeRules: ['/api/v2', '/문서'] }), converted(before))
-  t.throws(() => edited(before, { removeRules: ['/api'] }), refused)
+  t.regex(openings(before, edit({ removeRules: ['/api'] })), /^guard-removed: .*rate limit/)
 })
 
 test('a rule opens a denied path only if that is confirmed, and then has the guards of the site', (t) => {
@@ -197,9 +263,25 @@ test('a rule opens a denied path only if that is confirmed, and then has the gua
     { ...main, access },
   ])
   const rules = [{ path: '/%41dmin/x', pool: 'old' }]
-  t.throws(() => edited(before, { rules }), refused)
+  for (const bypass of [[], ['other']]) t.regex(openings(before, edit({ rules, bypass })), /^guard-removed: .*refusal/)
+  t.is(openings(before, edit({ rules, bypass: ['deny'] })), '')
   t.like(routesIn(edited(before, { rules, bypass: ['deny'] })), [{ pool: 'old', access }])
   t.throws(() => edited(before, { rules: [{ path: '/a', redirect: '/a/b' }] }), { message: /ruleLoops/ })
+})
+
+test('a redirect that keeps clients from the servers gives way only if that is confirmed', (t) => {
+  const refused = { message: '/bypass site.wouldBypass' }
+  const office = { ...main, name: 'office', paths: ['/admin'], match: { sources: access.allowSources } }
+  const login = { name: 'login', hosts: [shop], paths: ['/admin'], redirect: { location: '/login' } }
+  t.throws(() => edited(withRoutes([office, login, main]), { removeRules: ['/admin'] }), refused)
+  const below = [
+    { path: '/admin', status: 403 },
+    { path: '/admin/x', redirect: '/login' },
+  ]
+  const redirected = edited(withRoutes([main]), { rules: below })
+  const rules = [{ path: '/admin/x', pool: 'shop' }]
+  t.throws(() => edited(redirected, { rules }), refused)
+  t.notThrows(() => edited(redirected, { rules, bypass: ['shop-a-test-admin'] }))
 })
 
 test('a rule keeps its guard while it redirects', (t) => {
@@ -226,7 +308,7 @@ test('maintenance covers a pool only if no open site uses it, and leaves no trac
 
 test('a canary joins the main route, and later steps change only weights', (t) => {
   const step = (document: ConfigurationDocument, percent: number) =>
-    changed(document, (draft) => setCanary(draft, { pool: 'old', percent }))
+    adoptedAnd(document, (draft) => setCanary(draft, { pool: 'old', percent })).document
   t.deepEqual(routesIn(step(step(withRoutes([main]), 5), 0.5))[0]!.pools, [
     { pool: 'shop', weight: 995 },
     { pool: 'old', weight: 5 },
@@ -238,7 +320,7 @@ test('a canary joins the main route, and later steps change only weights', (t) =
 test('bug: a canary gets its share on the route that serves, not on a disabled split', (t) => {
   const pools = ['shop', 'old'].map((pool) => ({ pool, weight: 1 }))
   const before = withRoutes([{ name: 'split', hosts: [shop], pools, enabled: false }, main])
-  const after = changed(before, (draft) => setCanary(draft, { pool: 'old', percent: 10 }))
+  const after = changed(converted(before), (draft) => setCanary(draft, { pool: 'old', percent: 10 }))
   t.like(routesIn(after), [{ pools }, { pools: [{ weight: 90 }, { weight: 10 }] }])
   t.deepEqual(settingsOf(SiteDraft.of(revisionOf(before), shop, store)!).shares, [])
 })
@@ -324,9 +406,7 @@ test('a rule goes before a route for all hosts that would take its path, and get
 
 test('a rule names the routes that keep some of its requests', (t) => {
   const reads = { ...api, match: { methods: ['GET'] } }
-  const { draft } = outcomeOf(withRoutes([reads, main]), shop, store, (one) =>
-    editSite(one, { rules: [{ path: '/api', pool: 'old' }] }),
-  )
+  const { draft } = adoptedAnd(withRoutes([reads, main]), edit({ rules: [{ path: '/api', pool: 'old' }] }))
   t.like(draft.out.warnings, [{ code: 'site.earlierRoutes' }])
 })
 
@@ -335,7 +415,7 @@ test('bug: a finished canary leaves one pool, whose servers can be edited', (t) 
     { name: 'main', hosts: [shop], pools: [{ pool: 'shop' }, { pool: 'old' }], split: 'source' },
   ])
   const finished = (percent: number) =>
-    changed(before, (draft) => setCanary(draft, { pool: 'old', percent, finish: true }))
+    changed(converted(before), (draft) => setCanary(draft, { pool: 'old', percent, finish: true }))
   t.deepEqual(
     [0, 100].map((percent) => settingsIn(finished(percent)).pool),
     ['shop', 'old'],
@@ -381,17 +461,7 @@ test('bug: aliases stay one site when a wildcard site above one of them changes'
     (draft: SiteDraft) => setMaintenance(draft, { enabled: true }),
     (draft: SiteDraft) => editSite(draft, { rules: [{ path: '/old', status: 410 }] }),
   ])
-    t.deepEqual(settingsIn(changed(before, change, '*.a.test')).hosts, [shop, www])
-})
-
-const lastResult = (...routes: object[]) =>
-  outcomeOf(withRoutes(routes), shop, store, (draft) => setMaintenance(draft, { enabled: true })).results.at(-1)!.code
-
-test('bug: maintenance closes a default server and a hostless route for unknown hosts, unless another site uses it', (t) => {
-  t.is(lastResult({ ...main, match: { hostRegex: '.*' } }), 'site.resultUnknownHosts')
-  t.is(lastResult(api, main), 'site.resultUnknownHosts')
-  t.is(lastResult(api, main, { ...neighbor, pool: 'shop' }), 'site.resultOtherHosts')
-  t.is(lastResult(main), 'site.resultClosed')
+    t.deepEqual(settingsIn(changed(converted(before, '*.a.test'), change, '*.a.test')).hosts, [shop, www])
 })
 
 test('bug: a grant closes unknown hosts only where they get nothing but its own servers', (t) => {
@@ -469,61 +539,38 @@ test('bug: a new wildcard is refused if a refusing rule of the listener would th
   t.notThrows(() => edited(withRule([shop, www]), body))
 })
 
-test('bug: maintenance states that a pool stays open to unknown hosts whose requests are rerouted to it', (t) => {
-  const alias = { name: 'alias', rewrite: { host: 'inner.test', last: true } }
-  t.is(lastResult(main, { ...main, name: 'inner', hosts: ['inner.test'] }, alias), 'site.resultOtherHosts')
+test('a site on a further port keeps its refusing rules, and lacking those of its listener is a hard effect', (t) => {
+  const [rules, change] = [[refusingRule], edit({ addAddress: { httpsPort: 8443 } })]
+  t.is(openings(withRoutes([{ ...main, rules }]), change), '')
+  t.regex(openings(withRoutes([main], { rules }), change), /^guard-bypassed: .*:8443\/api\/admin/)
 })
 
-test('bug: a new name of a site with a refused path states nothing about the unrelated default pool', (t) => {
-  const sites = [{ name: 'shop', hosts: [shop], paths: [{ path: '/admin', deny: true }] }]
-  const routes = [{ name: 'admin', hosts: [shop], paths: ['/admin'], pool: 'shop' }, main]
-  const before = valid({ listeners: [{ ...https, pool: 'old', routes }], sites })
-  const { results } = outcomeOf(before, shop, store, (draft) => editSite(draft, { hosts: [shop, www] }))
-  t.deepEqual(
-    results.map(({ code }) => code),
-    ['site.resultNames'],
-  )
-})
-
-test('a removed site with a refusing rule does not fall through to the default pool', (t) => {
-  const after = removed(withRoutes([{ ...main, rules: [refusingRule] }], { pool: 'shop' }))
-  t.like(routesIn(after)[0], { hosts: [shop], respond: { status: 404 } })
-})
-
-test('a site on a further port keeps the refusing rules of its listener and route', (t) => {
-  const rules = [refusingRule]
-  const before = withRoutes([{ ...main, rules }], { rules })
-  const added = expandedOf(edited(before, { addAddress: { httpsPort: 8443 } })).listeners[1]!
-  for (const owner of [added, added.routes[0]!]) t.deepEqual(owner.rules, before.listeners[0]!.rules)
-})
-
-test('bug: a removed name that skips the rules of the default server does not fall through to it', (t) => {
-  const after = removed(withRoutes([main], { pool: 'old', rules: [{ hosts: [shop], stop: true }, refusingRule] }))
-  t.like(routesIn(after)[0], { hosts: [shop], respond: { status: 404 } })
+test('bug: a removed name that skips the rules of the default server is a hard effect', (t) => {
+  const before = withRoutes([main], { pool: 'old', rules: [{ hosts: [shop], stop: true }, refusingRule] })
+  t.regex(openings(before, removal()), /^guard-bypassed: .*shop\.a\.test\/api\/admin/)
 })
 
 const entry = { name: 'shop', hosts: [shop], certificate: 'wild', pool: 'shop', access }
 const withSites = (fields: object, ...sites: object[]) => valid({ listeners: [{ ...https, ...fields }], sites })
-const hardEffects = (before: ConfigurationDocument, after: ConfigurationDocument) =>
-  atOnce(exposureHazards(revisionOf(before), revisionOf(after), [])).filter(({ isHard }) => isHard)
 
-test('bug: a name that a guarded site gives up is closed on the listener only if it would open its servers', (t) => {
+test('bug: a name that a guarded site gives up is a hard effect only if that opens its servers', (t) => {
   const wildcard = { name: 'all', hosts: ['*.a.test'], pool: 'shop' }
-  const renamed = (document: ConfigurationDocument) => edited(document, { hosts: [www] })
-  for (const [before, change, isClosed] of [
-    [withSites({ pool: 'old' }, entry), removed, false],
-    [withSites({ pool: 'old' }, entry), renamed, false],
-    [withSites({}, entry, { ...wildcard, certificate: 'wild', access }), removed, false],
-    [withSites({ pool: 'shop' }, entry), renamed, false],
-    [withSites({ pool: 'shop' }, entry), removed, true],
-    [withSites({ pool: 'old' }, { ...entry, formerPools: ['old'] }), removed, true],
-    [withSites({ pool: 'shop' }, { ...entry, redirect: { host: www } }), removed, true],
-    [withSites({ pool: 'shop', routes: [wildcard] }, entry), renamed, true],
-  ] as const) {
-    const after = change(before)
-    if (isClosed) t.like(reachedRoutes(listenerIn(after), shop), [{ respond: { status: 404 } }])
-    else t.deepEqual([after.listeners, hardEffects(before, after)], [before.listeners, []])
-  }
+  const [remove, rename] = [removal(), edit({ hosts: [www] })]
+  const cases = [
+    [withSites({ pool: 'old' }, entry), remove, false],
+    [withSites({ pool: 'old' }, entry), rename, false],
+    [withSites({}, entry, { ...wildcard, certificate: 'wild', access }), remove, false],
+    [withSites({ pool: 'shop' }, entry), rename, false],
+    [withSites({ pool: 'shop' }, entry), remove, true],
+    [withSites({ pool: 'old' }, { ...entry, formerPools: ['old'] }), remove, true],
+    [withSites({ pool: 'shop' }, { ...entry, redirect: { host: www } }), remove, true],
+    [withSites({ pool: 'shop', routes: [wildcard] }, entry), rename, true],
+  ] as const
+  t.deepEqual(
+    cases.map(([before, change]) => openings(before, change) !== ''),
+    cases.map(([, , opens]) => opens),
+  )
+  for (const [before, change] of cases) t.deepEqual(changed(before, change).listeners, before.listeners)
 })
 
 test('bug: a certificate that a site leaves goes onto the listener only for a name that has no other', (t) => {
@@ -541,8 +588,6 @@ test('bug: a removal leaves a listener its own certificate, unless that has only
   for (const before of [withSites({}, entry), withSites({}, entry, blogOn)]) {
     t.deepEqual(removed(before).listeners, before.listeners)
   }
-  const after = withSites({}, entry, blogOn)
-  t.deepEqual(removed(after, {}, { before: valid({}), after }).listeners, after.listeners)
   const own = withSites({ tls: { certificates: ['other', 'own'] } }, { ...entry, certificate: 'own' })
   t.deepEqual(removed(own).listeners[0]!.tls!.certificates, ['other'])
 })
@@ -558,22 +603,6 @@ test('bug: the check of a canary that has ended follows a rename, and loses the 
     [ended, edited(ended, { hosts: [www] }), removed(ended)].map((document) => checkIn(document).host),
     [shop, www, ''],
   )
-})
-
-test('bug: a new name of a site with only some paths gets the routes that take the other requests', (t) => {
-  const partial = { name: 'shop', hosts: [shop], certificate: 'wild', paths: [{ path: '/docs', pool: 'shop' }] }
-  const wildcard = { name: 'all', hosts: ['*.a.test'], pool: 'old' }
-  for (const before of [
-    withSites({ pool: 'shop', routes: [wildcard] }, partial),
-    withSites({ pool: 'shop' }, partial, { ...wildcard, certificate: 'wild' }),
-    withSites({ pool: 'old', routes: [{ ...wildcard, hosts: ['*.b.test'], pool: 'shop' }] }, partial),
-  ])
-    for (const host of [shop, www])
-      t.like(reachedRoutes(listenerIn(edited(before, { hosts: [shop, www] })), host), [
-        { paths: ['/docs'], pool: 'shop' },
-        { paths: [], pool: 'old' },
-      ])
-  t.is(edited(withSites({ pool: 'old' }, partial), { hosts: [shop, www] }).sites![0]!.routes, undefined)
 })
 
 const stripping = { ...api, rewrite: { regex: '^/api/', replacement: '/' } }
@@ -595,18 +624,6 @@ test('bug: a rule from a route for all hosts keeps its rewrite when it gets othe
 test('bug: servers that replace a redirect do not get the rewrite of the route that it hid', (t) => {
   const before = withRoutes([{ ...stripping, hosts: [shop] }, main])
   t.deepEqual(apiRewriteAfter(before, { redirect: '/sorry' }, { pool: 'shop' }), { prefix: '/api' })
-})
-
-test('bug: a new name is refused while a hand-written route serves the site on another listener without it', (t) => {
-  const entry = converted(withRoutes([main]))
-  const withCopy = (hosts: string[]) =>
-    valid({
-      ...entry,
-      listeners: [...entry.listeners, { name: 'inner', vip: 'main', port: 8080, routes: [{ ...main, hosts }] }],
-    })
-  const body = { hosts: [shop, 'store.a.test'] }
-  t.throws(() => edited(withCopy([shop]), body), { message: '/hosts site.routeLacksNames' })
-  t.deepEqual(edited(withCopy(body.hosts), body).sites[0].hosts, body.hosts)
 })
 
 test('bug: a new route to the pool of a guarded default server is a hard effect, also on shared servers', (t) => {

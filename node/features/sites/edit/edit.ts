@@ -21,16 +21,6 @@ import { keepChallenges } from './certificate-choice.ts'
 /** These change the listeners or names that all other parts start from, so each needs a request of its own. */
 const soleFields = ['https', 'addAddress', 'removeAddress', 'redirectTo', 'redirectFrom'] as const
 
-/** Alone, they convert a site only if they need to. A refused path is a part of the policy. */
-const policyFields: readonly string[] = [
-  'errorPage',
-  'pathPolicies',
-  'pathLimits',
-  'authProviders',
-  'rules',
-  'removeRules',
-]
-
 /** The first field that a site cannot change while it lives in routes. */
 function routingField(draft: SiteDraft, body: EditBody): string | undefined {
   const { hosts, rules = [], removeRules = [], pathLimits } = body
@@ -43,8 +33,8 @@ function routingField(draft: SiteDraft, body: EditBody): string | undefined {
 
 export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   const { out } = draft
-  const { bypass: confirmed = [], rules = [], removeRules = [] } = body
-  draft.bypass.confirmed = confirmed
+  const { rules = [], removeRules = [] } = body
+  draft.bypass.confirmed = body.bypass ?? []
   draft.isForced = body.force === true
   const fields = Object.keys(body).filter((field) => field !== 'bypass')
   const sole = soleFields.find((field) => body[field] !== undefined)
@@ -52,38 +42,35 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   const routing = routingField(draft, body)
   if (routing !== undefined) {
     separateRedirect(draft)
-    if (!(yield* draft.requireEntry(`/${routing}`))) return
-  } else if (fields.some((field) => !policyFields.includes(field))) yield* draft.convert()
+    if (!draft.requireEntry(`/${routing}`)) return
+  }
 
   if (body.https !== undefined) setHttps(draft, body.https)
   if (body.addAddress !== undefined) addAddress(draft, body.addAddress)
-  if (body.removeAddress !== undefined) yield* removeAddress(draft, body.removeAddress)
+  if (body.removeAddress !== undefined) removeAddress(draft, body.removeAddress)
   if (body.redirectTo !== undefined) yield* redirectTo(draft, body.redirectTo)
   if (body.redirectFrom !== undefined) redirectFrom(draft, body.redirectFrom)
-  if (routing === 'hosts') yield* setNames(draft, body.hosts!)
+  if (routing === 'hosts') setNames(draft, body.hosts!)
   if (out.problems.length > 0) return
   if (sole === undefined && draft.entry !== undefined) setCertificate(draft, body)
-  yield* moveSite(draft, body)
-  if (body.sticky !== undefined) yield* setSticky(draft, body.sticky)
-  if (body.healthPath !== undefined) yield* setHealthPath(draft, body.healthPath)
+  moveSite(draft, body)
+  if (body.sticky !== undefined) setSticky(draft, body.sticky)
+  if (body.healthPath !== undefined) setHealthPath(draft, body.healthPath)
   if (body.authProviders !== undefined)
     draft.set({ authProviders: body.authProviders as NonNullable<typeof draft.stored.authProviders> })
   if (body.errorPage !== undefined) setErrorPage(draft, body.errorPage)
   if (body.pathPolicies !== undefined) setPathPolicies(draft, body.pathPolicies)
-  for (const [at, path] of removeRules.entries()) yield* removeRule(draft, path, `/removeRules/${at}`)
+  for (const [at, path] of removeRules.entries()) removeRule(draft, path, `/removeRules/${at}`)
   for (const [at, rule] of rules.entries()) {
     if (rules.findIndex(({ path }) => path === rule.path) < at)
       out.refuse(`/rules/${at}/path`, siteMessages.pathTwice({ path: rule.path }))
-    else yield* putRule(draft, rule, `/rules/${at}`)
+    else putRule(draft, rule, `/rules/${at}`)
   }
-  if (body.pathLimits !== undefined && out.problems.length === 0) yield* setPathLimits(draft, body.pathLimits)
+  if (body.pathLimits !== undefined && out.problems.length === 0) setPathLimits(draft, body.pathLimits)
   if (out.problems.length > 0) return
   if (sole !== undefined || rules.some(({ redirect }) => redirect !== undefined))
     refuseLoops(draft, `/${sole ?? 'rules'}`)
   if (sole !== undefined) keepChallenges(draft)
   updateChecks(draft, draft.hosts)
   updateFormerPools(draft)
-  for (const [at, route] of confirmed.entries())
-    if (!draft.bypass.needed.has(route) && sole === undefined)
-      out.refuse(`/bypass/${at}`, siteMessages.needlessBypass({ route }))
 }

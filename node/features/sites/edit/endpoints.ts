@@ -1,28 +1,19 @@
-/** Changes the addresses, ports and protocols on which a site is served. Pure. */
-import type { Steps } from '../../../base/slices/steps.ts'
+/** Changes the addresses, ports and protocols of a site: its `listen` and `redirectToHttps`, and never a listener. Pure. */
 import { hasOnlyDefaults } from '../../../config/adoption/front.ts'
 import { hasBudget } from '../../../config/adoption/site-tables.ts'
 import { Homes } from '../../../config/expansion/homes.ts'
-import { originOf } from '../../../config/expansion/origins.ts'
 import { routeNameIn } from '../../../config/expansion/site-routes.ts'
 import type { Listener } from '../../../config/schema/document.ts'
-import { isServing } from '../../../config/schema/maintenance.ts'
 import type { EntryRoute, Listen } from '../../../config/schema/site-routing.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
-import { isHttp, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
+import { isHttp, reachedRoutes } from '../../../config/sites/reach.ts'
 import { referencesIn } from '../../../config/sites/references.ts'
-import { coveredHosts, freeName, isCatchAll, isUpgrade } from '../../../config/sites/route-hosts.ts'
+import { isUpgrade } from '../../../config/sites/route-hosts.ts'
 import { isWildcard } from '../../../config/values/address.ts'
 import { sameValue } from '../../../config/values/compare.ts'
 import { without } from '../../../config/values/fields.ts'
-import { guardsOf } from '../../../config/values/guards.ts'
-import {
-  addressesOf,
-  coversAddress,
-  placesOf,
-  withPlaces,
-  type ListenerPlace,
-} from '../../../config/values/listener-address.ts'
+import { isGuard } from '../../../config/values/guards.ts'
+import { addressesOf, coversAddress, placesOf, type ListenerPlace } from '../../../config/values/listener-address.ts'
 import { defaultPorts, type Scheme } from '../../../config/values/server-url.ts'
 import { siteAddressesOn } from '../../../config/values/site-addresses.ts'
 import type { EditBody, SiteSettings } from '../api-schemas.ts'
@@ -31,8 +22,7 @@ import { certificateFinder, withChosenCertificate } from './certificate-choice.t
 import { placeOf } from './place.ts'
 import { hasHttps } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
-import { closeNames } from './left-names.ts'
-import { confirmLostGuards } from './rule-routes.ts'
+import { warnOfFallThrough } from './left-names.ts'
 
 /** The port to which a listener redirects all requests for the host. */
 function upgradePort(listener: Listener, host: string): number | undefined {
@@ -160,76 +150,34 @@ export function withListen(
   return hasDefault && haveSameHomes(stored, rest, { ...rest, listen }) ? rest : { ...rest, listen }
 }
 
-/**
- * The item that serves the site at a place and port as `model` does. A listener with settings of its own gets the
- * further address if it serves only this site. Otherwise the new one gets a copy of them.
- * @returns undefined if the site needs none, or is refused
- */
+/** The item that serves the site at a place and port, as `model` does elsewhere. Undefined: it is served there already. */
 function addEndpoint(
   draft: SiteDraft,
   model: Listener,
   place: ListenerPlace,
   protocol: Scheme,
   port: number,
-  field: string,
 ): Listen | undefined {
   const { stored, out, host } = draft
   const homes = new Homes(draft.document)
   const [address, existing] = [homes.addressOf(place), homes.listenerAt(place, port)]
-  const declared = stored.listeners.find(({ name }) => name === model.name)
-  const item = draft.entry!.listeners === undefined ? itemAt(place, protocol, port) : undefined
   const isOnListener = existing !== undefined && endpointsOf(draft).includes(existing)
   if (isOnListener && siteAddressesOn(existing, host)?.some((one) => coversAddress(one, address)) !== false)
     return undefined
   draft.results.push(siteMessages.resultServedAt({ protocol: protocol.toUpperCase(), address, port: String(port) }))
-  if (isOnListener) return item
-  if (existing !== undefined) {
-    const serves = upgradePort(model, host) === undefined
-    const kept = { ...guardsOf(model), allow: model.allow, deny: model.deny, accessLog: model.accessLog }
-    const fields = Object.entries(kept).flatMap(([name, value]) =>
-      serves && value !== undefined && !sameValue(value, existing[name as keyof Listener]) ? name : [],
-    )
-    if (fields.length > 0 && !draft.bypass.confirmed.includes(model.name))
-      out.refuse('/bypass', siteMessages.listenerGuardsLost({ route: model.name, fields, listener: existing.name }))
-    return item ?? { listener: existing.name }
-  }
-  const others = routesWithDefault(model).filter(
-    (route) => originOf(draft.expansion, route)?.site !== draft.entry!.name,
-  )
-  const front = reachedRoutes(model, host).filter((route) => others.includes(route) && route.hosts.length === 0)
-  if (item !== undefined && front.length === 0 && (declared === undefined || hasOnlyDefaults(declared))) return item
-  const isAlone = others.every((route) => !isServing(route) && route.hosts.length === 0)
-  if (declared !== undefined && isAlone && declared.protocol === protocol && declared.port === port) {
-    draft.editListeners([declared], (one) => withPlaces(one, [...placesOf(one), place]))
-    out.steps.push(siteMessages.extendsListener({ name: declared.name, address }))
-    return draft.entry!.listen?.some(({ listener }) => listener === declared.name) ? undefined : item
-  }
-  // Two listeners would each count a limit, and a route for all hosts would serve more names than the site's.
-  const hasLimit = hasBudget(model) || (model.connectionRateLimit ?? model.maxConnectionsPerSource) !== undefined
-  if (declared?.protocol === protocol && (hasLimit || front.some(isServing)))
-    return out.refuse(field, siteMessages.listenerShared({ name: model.name }))
-  const name = freeName(protocol, new Set(draft.document.listeners.map((one) => one.name)))
-  const ofProtocol = protocol === 'https' ? ['redirectToHttps'] : ['tls', 'http3', 'spiffe']
-  const settings = without(
-    declared ?? model,
-    'description',
-    'pool',
-    'defaultPoolWafExclusions',
-    'portEnd',
-    'tls',
-    ...ofProtocol,
-  )
-  const tls = protocol === 'https' &&
-    declared?.tls && {
-      tls: { ...without(declared.tls, 'certificateByHost'), ...(draft.entry!.certificate && { certificates: [] }) },
-    }
-  const copy = withPlaces(
-    { ...settings, ...tls, name, protocol, port, routes: front.filter((route) => !isServing(route)) },
-    [place],
-  )
-  draft.set({ listeners: [...stored.listeners, copy] })
-  out.steps.push(siteMessages.copiesListener({ name, model: model.name }))
-  return { listener: name }
+  const declared = stored.listeners.find(({ name }) => name === model.name)
+  const hasOwnRoutes = declared !== undefined && reachedRoutes(declared, host).length > 0
+  if (!isOnListener && declared !== undefined && (hasOwnRoutes || !hasOnlyDefaults(declared)))
+    out.warnings.push(siteMessages.listenerSettingsStay({ name: declared.name, address, port: String(port) }))
+  return itemAt(place, protocol, port)
+}
+
+/** An entry gets HTTPS on an address only with a certificate of its own. So far, one of these listeners may have had it. */
+function nameCertificate(draft: SiteDraft, listeners: readonly Listener[]): void {
+  const secure = listeners.find(({ protocol }) => protocol === 'https')
+  if (secure === undefined || draft.entry!.certificate !== undefined) return
+  const certificate = certificateFinder(draft.document, draft.store)(secure, draft.host) ?? secure.tls?.certificates[0]
+  if (certificate !== undefined) draft.edit((entry) => ({ ...entry, certificate }))
 }
 
 /** Sets `listen`, and takes the listeners that the site has left out of its other fields. */
@@ -251,32 +199,6 @@ function setItems(draft: SiteDraft, items: readonly Listen[], field: string): vo
       ...(left?.length && { routes: left }),
     }
   })
-}
-
-/** New names skip the routes for all hosts that `model` skips, as those of a default server behind a wildcard. */
-export function keepPosition(draft: SiteDraft, model: string, added: readonly string[]): void {
-  const items = listenItems(draft)
-  let isChanged = false
-  for (const listener of draft.listeners) {
-    const reached = new Set(reachedRoutes(listener, model))
-    const skipped = added
-      .flatMap((host) => reachedRoutes(listener, host))
-      .find(
-        (route) =>
-          route.hosts.length === 0 &&
-          !reached.has(route) &&
-          coveredHosts(route, [model]).length > 0 &&
-          !isCatchAll(route),
-      )
-    if (skipped === undefined) continue
-    const { routes } = draft.stored.listeners.find(({ name }) => name === listener.name)!
-    const first = routes.find((route) => route === skipped || route.name === items.get(listener)?.[0]!.before)!
-    // `before` needs the listener's name, which would serve the site on all its addresses.
-    if (siteAddressesOn(listener, draft.host) !== undefined) continue
-    items.set(listener, [{ listener: listener.name, before: first.name }])
-    isChanged = true
-  }
-  if (isChanged) draft.edit((entry) => withListen(draft, without(entry, 'listeners'), [...items.values()].flat()))
 }
 
 /** The routes that the entry has only on `model` also apply on the listeners that it has gained for the same job. */
@@ -310,12 +232,12 @@ export function addAddress(draft: SiteDraft, wanted: NonNullable<EditBody['addAd
         ? undefined
         : model === undefined
           ? itemAt(place, protocol, port)
-          : addEndpoint(draft, model, place, protocol, port, field)
+          : addEndpoint(draft, model, place, protocol, port)
     if (item !== undefined) items.push(item)
   }
   if (draft.results.length === 0)
     return out.refuse(field, siteMessages.hasAddress({ address: new Homes(draft.document).addressOf(place) }))
-  if (out.problems.length > 0) return
+  nameCertificate(draft, near)
   setItems(draft, items, field)
   for (const [protocol, model] of models) if (model !== undefined) shareRoutes(draft, model, before, protocol)
   if (draft.listeners.length > before.length) draft.edit(withLimitGroups)
@@ -330,7 +252,7 @@ function withLimitGroups(entry: SiteEntry): SiteEntry {
   return { ...entry, ...(entry.routes && { routes: entry.routes.map(grouped) }) }
 }
 
-export function* removeAddress(draft: SiteDraft, text: string): Steps {
+export function removeAddress(draft: SiteDraft, text: string): void {
   const { document, host, hosts, out } = draft
   const field = '/removeAddress'
   const homes = new Homes(document)
@@ -351,35 +273,17 @@ export function* removeAddress(draft: SiteDraft, text: string): Steps {
     gone.some((other) => sharesAddress(draft, one, other) && other.port === upgradePort(one, host)),
   )
   if (upgrading !== undefined) return out.refuse(field, siteMessages.redirectNeedsPort({ name: upgrading.name }))
-  const servesOthers = (listener: Listener): boolean =>
-    routesWithDefault(listener).some(
-      (route) =>
-        (isServing(route) || route.hosts.length > 0) && originOf(draft.expansion, route)?.site !== draft.entry!.name,
-    )
-  const isByName = (listener: Listener): boolean => items.get(listener)![0]!.listener !== undefined
-  const shared = touched.find((listener) => !gone.includes(listener) && isByName(listener) && servesOthers(listener))
-  if (shared !== undefined) return out.refuse(field, siteMessages.listenerShared({ name: shared.name }))
+  // `before` needs the listener's name, which serves the site on all its addresses.
+  const anchored = kept.find((listener) => touched.includes(listener) && items.get(listener)![0]!.before !== undefined)
+  if (anchored !== undefined) return out.refuse(field, siteMessages.listenerShared({ name: anchored.name }))
   warnOfMonitors(draft, gone)
-  const spare = gone.filter((listener) => !servesOthers(listener)).map(({ name }) => name)
-  const others = (all: readonly ListenerPlace[], listener: Listener): ListenerPlace[] =>
-    all.filter((place) => !isNamed(place, listener))
-  const narrowed = (listener: Listener): Listener => {
-    const left = others(placesOf(listener), listener)
-    return left.length === 0 ? listener : withPlaces(listener, left)
+  const remaining = (listener: Listener): Listen[] => {
+    const others = places.get(listener)!.filter((place) => !isNamed(place, listener))
+    return touched.includes(listener) ? itemsAt(others, listener) : items.get(listener)!
   }
-  draft.editListeners(
-    touched.filter((listener) => !servesOthers(listener)),
-    narrowed,
-  )
-  const remaining = (listener: Listener): Listen[] =>
-    isByName(listener) ? items.get(listener)! : itemsAt(others(places.get(listener)!, listener), listener)
+  if (kept.some((listener) => touched.includes(listener))) nameCertificate(draft, kept)
   setItems(draft, kept.flatMap(remaining), field)
-  const named = referencesIn(draft.stored, 'listener')
-  for (const listener of draft.stored.listeners.filter(({ name }) => spare.includes(name) && !named.has(name))) {
-    draft.set({ listeners: draft.stored.listeners.filter((one) => one !== listener) })
-    out.steps.push(siteMessages.removesListener({ name: listener.name }))
-  }
-  yield* closeNames(draft, undefined, hosts, gone)
+  warnOfFallThrough(draft, hosts, gone)
   for (const name of new Set(
     touched.flatMap((listener) =>
       places
@@ -450,7 +354,7 @@ export function setHttps(draft: SiteDraft, wanted: NonNullable<EditBody['https']
     draft.edit((entry) => withListen(draft, entry, items))
     for (const model of plain)
       for (const place of placesOn(draft, model))
-        items.push(...[addEndpoint(draft, model, place, 'https', httpsPort, field) ?? []].flat())
+        items.push(...[addEndpoint(draft, model, place, 'https', httpsPort) ?? []].flat())
   }
   for (const listener of bare)
     for (const place of placesOn(draft, listener)) items.push(itemAt(place, 'http', httpPort ?? defaultPorts.http))
@@ -480,10 +384,9 @@ export function setHttps(draft: SiteDraft, wanted: NonNullable<EditBody['https']
   const { routes } = draft.entry!
   const kept = http.size > 0 && redirects !== wasRedirected ? routes?.flatMap(onBoth) : routes
   if (kept !== routes)
-    confirmLostGuards(
+    confirmDropped(
       draft,
       routes!.filter((route) => [onBoth(route)].flat().length === 0),
-      '',
     )
   const changed = {
     ...(kept?.length && { routes: kept }),
@@ -497,4 +400,10 @@ export function setHttps(draft: SiteDraft, wanted: NonNullable<EditBody['https']
     )
     draft.results.push(siteMessages.resultUpgraded({ hosts }))
   } else if (!redirect && http.size > 0) draft.results.push(siteMessages.resultPlain({ hosts }))
+}
+
+/** A guard that only HTTP has goes with its route. HTTPS is open already, so no effect reports that. */
+function confirmDropped(draft: SiteDraft, routes: readonly EntryRoute[]): void {
+  for (const route of routes.filter((one) => isGuard({ hosts: [], ...without(one, 'maxRequestBodyBytes') })))
+    draft.skipGuard(routeNameIn(draft.entry!.name, route.name), route.listeners![0]!)
 }

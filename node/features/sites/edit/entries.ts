@@ -28,9 +28,8 @@ export const ownEntries = (site: Names): SiteEntry[] =>
 export function namesBelow({ document, hosts }: Pick<SiteDraft, 'document' | 'hosts'>): string[] {
   const wildcards = hosts.filter((host) => host.startsWith('*.'))
   if (wildcards.length === 0) return []
-  return siteNames(document).filter(
-    (name) => !hosts.includes(name) && wildcards.some((one) => routeHostCovers(one, name)),
-  )
+  const own = new Set(hosts)
+  return siteNames(document).filter((name) => !own.has(name) && wildcards.some((one) => routeHostCovers(one, name)))
 }
 
 export const pathKey = (path: string): string => prefixOf(path).toLowerCase()

@@ -13,16 +13,13 @@ import { changeEntries, coveringEntries } from './entries.ts'
 
 const isOwn = (route: Route): boolean => isServing(route) && !isCommonService(route)
 
-export function ownServers(
-  { document, hosts }: Pick<SiteDraft, 'document' | 'hosts'>,
-  counts: (route: Route) => boolean = isOwn,
-): Set<string> {
+function ownServers({ document, hosts }: Pick<SiteDraft, 'document' | 'hosts'>): Set<string> {
   const servers = new RouteServers(document)
   return new Set(
     hosts.flatMap((host) =>
       listenersOf(document, host)
         .flatMap((listener) => reachedRoutes(listener, host))
-        .filter(counts)
+        .filter(isOwn)
         .flatMap((route) => servers.of(route, host)),
     ),
   )

@@ -5,7 +5,7 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { validateInput } from '../../../config/typed.ts'
 import type { EditBody } from '../api-schemas.ts'
-import { outcomeOf } from '../testing/drafts.ts'
+import { converted, openingsOf, outcomeOf } from '../testing/drafts.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { settingsOf } from './settings.ts'
@@ -35,9 +35,7 @@ function valid(input: object): ConfigurationDocument {
 }
 
 const on = (...listeners: object[]) => valid({ listeners })
-const published = outcomeOf(on(http([upgrade]), https([admin, main, other])), shop, store, (draft) =>
-  draft.convert(),
-).document
+const published = converted(on(http([upgrade]), https([admin, main, other])), shop, store)
 const listenerAt = (document: ConfigurationDocument, port: number, vip = 'main') =>
   expandedOf(document).listeners.find((one) => one.port === port && (one.vip ?? one.address) === vip)!
 const routesOf = (document: ConfigurationDocument, port: number, host = shop) =>
@@ -46,8 +44,9 @@ const settings = (document: ConfigurationDocument, host = shop) =>
   settingsOf(SiteDraft.of(revisionOf(document), host, store)!)
 const refusal = (code: string) => ({ message: new RegExp(` site\\.${code}`) })
 
-const applied = (document: ConfigurationDocument, body: EditBody, host = shop) =>
-  outcomeOf(document, host, store, (draft) => editSite(draft, body)).document
+const outcome = (document: ConfigurationDocument, body: EditBody, host = shop) =>
+  outcomeOf(converted(document, host, store), host, store, (draft) => editSite(draft, body))
+const applied = (document: ConfigurationDocument, body: EditBody, host = shop) => outcome(document, body, host).document
 
 /** Fails if the edit opens a guard. */
 function edited(document: ConfigurationDocument, body: EditBody, host = shop): ConfigurationDocument {
@@ -137,16 +136,23 @@ test('a second address gets the guards, certificate and redirect, and is removed
   })
 })
 
-test('a second address joins a declared listener that serves only the site, and exposes no other site', (t) => {
+test('a second address changes no listener, and names the one whose settings it lacks', (t) => {
   const body = { addAddress: { address: '192.0.2.2' } }
-  const logged = { accessLog: { format: 'json' } }
-  for (const limit of [{ rateLimit: { requests: 5 } }, { maxConnectionsPerSource: 5 }]) {
-    const alone = edited(on(http([main], { ...logged, ...limit })), body)
-    t.like(expandedOf(alone).listeners, [{ vips: ['main'], addresses: ['192.0.2.2'], ...logged, ...limit }, undefined])
-    t.throws(() => edited(on(http([main, other], limit)), body), refusal('listenerShared'))
-  }
-  const shared = edited(on(http([main, other], logged)), body)
-  t.like(listenerAt(shared, 80, '192.0.2.2'), { ...logged, routes: [{ hosts: [shop] }, undefined] })
+  const added = outcome(on(http([main, other], { maxConnectionsPerSource: 5 })), body)
+  t.deepEqual(added.document.listeners, added.draft.original.stored.listeners)
+  t.like(listenerAt(added.document, 80, '192.0.2.2').routes, [{ hosts: [shop] }, undefined])
+  t.like(added.draft.out.warnings, [{ code: 'site.listenerSettingsStay' }])
+  t.deepEqual(outcome(published, body).draft.out.warnings, [])
+  for (const guard of [{ rateLimit: { requests: 5 } }, { access }])
+    t.regex(openingsOf(outcome(on(http([main], guard)), body)).join(), /^guard-bypassed/)
+})
+
+test('a site that names a listener leaves one of its addresses, and the listener keeps both', (t) => {
+  const listeners = [{ ...https([]), vip: undefined, vips: ['main'], addresses: ['192.0.2.2'] }]
+  const before = valid({ listeners, sites: [{ ...main, listen: [{ listener: 'https' }] }] })
+  const after = edited(before, { removeAddress: '192.0.2.2' })
+  t.like(settings(after).addresses, [{ address: '192.0.2.1', protocol: 'https' }, undefined])
+  t.deepEqual(after.listeners, before.listeners)
 })
 
 test('bug: the rate limit of a route stays one budget on a second address', (t) => {
@@ -172,11 +178,14 @@ test('a second address also redirects the names that lead to the site', (t) => {
     t.like(reachedRoutes(listenerAt(added, port, '192.0.2.2'), old), [{ redirect: { host: shop } }])
 })
 
-test('a default pool does not serve a site on the address that it has left', (t) => {
-  const before = on(http([admin, main]), http([admin, main], { name: 'second', port: 81, pool: 'blog' }))
-  const after = edited(before, { removeAddress: 'main:81' })
-  t.like(routesOf(after, 81), [{ hosts: [shop], respond: { status: 404 } }])
-  t.is(settings(after).addresses!.length, 1)
+test('leaving an address on which a default pool has the site’s servers keeps its guards, or is a hard effect', (t) => {
+  const left = (pool: string) =>
+    outcome(on(http([admin, main]), http([admin, main], { name: 'second', port: 81, pool })), {
+      removeAddress: 'main:81',
+    })
+  t.like(left('blog').draft.out.warnings, [{ code: 'site.fallsThrough' }])
+  t.is(settings(left('blog').document).addresses!.length, 1)
+  t.regex(openingsOf(left('shop')).join(), /^guard-removed/)
 })
 
 test('another domain needs a certificate, is redirected on both protocols, and leaves no trace', (t) => {

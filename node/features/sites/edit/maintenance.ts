@@ -47,7 +47,6 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody): void 
   changeEntry(draft, (entry) => (isKept ? { ...entry, maintenance } : withoutMaintenance(entry)))
   results.push(enabled ? siteMessages.resultClosed({ hosts }) : siteMessages.resultOpen({ hosts }))
   if (enabled) {
-    draft.guardedPaths.push('')
     const paths = ownEntries(draft)
       .flatMap((entry) => entry.paths ?? [])
       .flatMap(({ path, except }) => (except?.includes('maintenance') ? path : []))

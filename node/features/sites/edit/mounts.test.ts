@@ -1,5 +1,6 @@
-/** Guards and redirects follow an application into a mount, into `sites`, and to a further client. */
+/** The guards and redirects of a mounted application, guards that move into `sites`, and a further client. */
 import test from 'ava'
+import { parse } from 'yaml'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { exposureHazards } from '../../../changes/exposure/effects.ts'
 import { surveyOf } from '../../../changes/exposure/findings.ts'
@@ -14,9 +15,7 @@ import { adopt } from '../adopt/adopt.ts'
 import type { AccessBody, EditBody } from '../api-schemas.ts'
 import { Findings } from './findings.ts'
 import { setAccess } from './access.ts'
-import { outcomeOf, valid, type Change } from '../testing/drafts.ts'
-import { SiteDraft } from './draft.ts'
-import { resultsOf } from './results.ts'
+import { converted, outcomeOf, valid, type Change } from '../testing/drafts.ts'
 import { editSite } from './edit.ts'
 import { expandedOf, revisionOf } from '../../../config/testing/revisions.ts'
 
@@ -48,7 +47,7 @@ function changed(before: ConfigurationDocument, host: string, change: Change) {
 }
 
 const edited = (document: ConfigurationDocument, body: EditBody = { rules: [mount] }) =>
-  changed(document, 'shop.test', (draft) => editSite(draft, body)).document
+  changed(converted(document, 'shop.test', store), 'shop.test', (draft) => editSite(draft, body)).document
 const allowed = (document: ConfigurationDocument, host: string, body: AccessBody) =>
   changed(document, host, (draft) => setAccess(draft, body))
 const waysIn = (document: ConfigurationDocument) =>
@@ -67,61 +66,70 @@ function visitors(document: ConfigurationDocument, url: string): string[] {
 }
 const everyone = [office, branch, stranger]
 
-test('bug: a mount gets the guards and exceptions of its servers, and the change has no hard effect', (t) => {
-  const before = withPolicies(
-    {
-      rateLimit: { requests: 5 },
-      paths: [
-        { path: '/wp-admin', access },
-        { path: '/wp-admin/ajax', except: ['access'] },
-      ],
-    },
-    { paths: [{ path: '/admin', access }] },
+/** The entries of `paths` that the hard effects of a change print. */
+const remediesOf = (before: ConfigurationDocument, after: ConfigurationDocument) =>
+  hardEffects(before, after).flatMap((text) => parse(`[${/`paths` of site shop\.test: (.*)$/.exec(text)?.[1] ?? ''}]`))
+
+/** The mount, after its author has added the printed lines. */
+function remedied(before: ConfigurationDocument, rule: object = mount) {
+  const open = edited(before, { rules: [rule] })
+  const lines = remediesOf(before, open)
+  const withLines = (site) => {
+    const byPath = Map.groupBy([...site.paths, ...lines], ({ path }) => path)
+    return { ...site, paths: [...byPath.values()].map((parts) => Object.assign({}, ...parts)) }
+  }
+  const sites = open.sites!.map((site) => (site.hosts.includes('shop.test') ? withLines(site) : site))
+  return { open, lines, after: valid({ ...open, sites }) }
+}
+
+test('a mount gets no guards by itself, and the lines that its hard effects print close every way around them', (t) => {
+  const paths = [
+    { path: '/wp-admin', access },
+    { path: '/wp-admin/ajax', except: ['access'] },
+  ]
+  const before = withPolicies({ rateLimit: { requests: 5 }, waf: { mode: 'block' }, paths })
+  const { open, lines, after } = remedied(before)
+  t.deepEqual(visitors(open, 'shop.test/blog/wp-admin/x'), everyone)
+  t.deepEqual(
+    lines.filter(({ path }) => path !== '/blog'),
+    paths.map((one) => ({ ...one, path: `/blog${one.path}` })),
   )
-  const after = edited(before)
   t.deepEqual(visitors(after, 'shop.test/blog/WP-admin/x'), [office])
   for (const path of ['/blog/', '/blog/wp-admin/ajax']) t.deepEqual(visitors(after, `shop.test${path}`), everyone)
-  t.deepEqual([atOnce(exposureHazards(revisionOf(before), revisionOf(after), [])), waysIn(after)], [[], []])
-  t.deepEqual(edited(after, { rules: [{ path: '/blog', pool: 'shop-blog' }] }), after)
+  t.deepEqual([hardEffects(before, after), waysIn(after)], [[], []])
 })
 
-test('a copied exception does not lift a guard of the mounting site', (t) => {
-  const paths = [{ path: '/hook', except: ['access'] }]
-  const after = edited(withPolicies({ access, paths }, { access: { allowSources: ['10.0.0.0/8'] } }))
-  t.deepEqual(visitors(after, 'shop.test/blog/hook'), [office])
+test('a mount of servers without guards has no hard effect', (t) => {
+  const before = withPolicies({ compression: {} }, { paths: [{ path: '/admin', access }] })
+  t.deepEqual(hardEffects(before, edited(before)), [])
 })
 
-test('a mount of a part gets the guards above and below that part', (t) => {
+test('the lines for a mount of a part have the guards above and below that part', (t) => {
   const paths = [
     { path: '/a', access },
     { path: '/a/b/c', deny: true },
     { path: '/other', deny: true },
   ]
-  const after = edited(withPolicies({ paths }), { rules: [{ ...mount, replacePrefix: '/a/b' }] })
+  const { lines } = remedied(withPolicies({ paths }), { ...mount, replacePrefix: '/a/b' })
   t.deepEqual(
-    after.sites![1]!.paths!.map(({ path }) => path),
-    ['/blog', '/blog/c'],
+    lines.toSorted((a, b) => a.path.localeCompare(b.path)),
+    [
+      { path: '/blog', access },
+      { path: '/blog/c', deny: true },
+    ],
   )
 })
 
-test('guards on routes are copied too, and one that cannot be copied needs a confirmation', (t) => {
+test('the lines for a mount also have the guards of routes and listeners', (t) => {
   const admin = { ...blog, name: 'admin', paths: ['/wp-admin'] }
-  const onRoute = valid({ pools, listeners: [web([shop, { ...admin, access }, blog])] })
-  t.deepEqual(visitors(edited(onRoute), 'shop.test/blog/wp-admin'), [office])
-  const onListener = valid({ pools, listeners: [web([shop]), web([blog], { name: 'inner', port: 81, access })] })
-  t.throws(() => edited(onListener), { message: /site\.mountOpens$/ })
-  t.deepEqual(visitors(edited(onListener, { rules: [mount], bypass: ['blog'] }), 'shop.test/blog/'), everyone)
-})
-
-test('a guard that cannot follow a mount names the way around it, and the rule then copies it', (t) => {
-  const draft = SiteDraft.of(revisionOf(edited(withPolicies({}))), 'blog.test', store)!
-  setAccess(draft, { path: '/wp-admin', allow: [office] })
-  const document = valid(draft.stored)
-  t.regex(
-    atOnce(resultsOf(draft, revisionOf(document))).at(-1)!.text,
-    /shop\.test\/blog\/wp-admin leads to the same path/,
-  )
-  t.deepEqual(waysIn(edited(document)), [])
+  for (const [listeners, path] of [
+    [[web([shop, { ...admin, access }, blog])], '/blog/wp-admin'],
+    [[web([shop]), web([blog], { name: 'inner', port: 81, access })], '/blog'],
+  ]) {
+    const before = valid({ pools, listeners })
+    const { lines, after } = remedied(before)
+    t.deepEqual([lines, hardEffects(before, after)], [[{ path, access }], []])
+  }
 })
 
 test('bug: a guard of a whole mount does not close the site that owns the servers', (t) => {
@@ -251,25 +259,11 @@ test('a host in `sites` that no listener serves gets a warning', (t) => {
   t.deepEqual(fieldsFor({ hosts: ['shop.test'], listeners: ['other'] }, web([shop]), other), ['/sites/0/hosts/0'])
 })
 
-test('bug: a mount gets its own guard although the site guards the same path alike, and may open that later', (t) => {
-  const guarded = { paths: [{ path: '/admin', access }] }
-  const { document } = allowed(edited(withPolicies(guarded, guarded)), 'shop.test', { path: '/admin', allow: [branch] })
-  t.deepEqual(visitors(document, 'shop.test/admin/x'), [office, branch])
-  t.deepEqual(visitors(document, 'shop.test/blog/admin/x'), [office])
-})
-
-test('bug: a guard that is added or narrowed after the mount holds there too', (t) => {
-  const guard = (document: ConfigurationDocument, body: AccessBody) => allowed(document, 'blog.test', body)
-  const added = guard(edited(withPolicies({ compression: {} }, { compression: {} })), {
-    path: '/admin',
-    allow: [office, branch],
-  })
-  t.deepEqual(visitors(added.document, 'shop.test/blog/admin/x'), [office, branch])
-  t.regex(added.results, /also hold at shop\.test\/blog\/admin/)
-  const { document } = guard(added.document, { path: '/admin', removeAllow: [branch] })
-  t.deepEqual(visitors(document, 'shop.test/blog/admin/x'), [office])
-  t.deepEqual(visitors(document, 'shop.test/admin/x'), [office, branch, stranger])
-  t.deepEqual(waysIn(document), [])
+test('a guard that a command adds after the mount changes no other site, and prints the line for the mount', (t) => {
+  const before = edited(withPolicies({}))
+  const { document } = allowed(before, 'blog.test', { path: '/admin', allow: [office] })
+  t.deepEqual(document.sites![1], before.sites![1])
+  t.deepEqual(remediesOf(before, document), [{ path: '/blog/admin', access: { allowSources: [office] } }])
 })
 
 const hardEffects = (before: ConfigurationDocument, after: ConfigurationDocument) =>

@@ -8,7 +8,7 @@ import { without } from '../../../config/values/fields.ts'
 import { tryNewServers } from '../api-new-servers.ts'
 import type { CanaryBody, EditBody } from '../api-schemas.ts'
 import { setCanary } from './canary.ts'
-import { historyOf, outcomeOf, valid } from '../testing/drafts.ts'
+import { converted, historyOf, outcomeOf, valid } from '../testing/drafts.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { previousOf } from './previous.ts'
@@ -41,7 +41,7 @@ const draftOf = (document: ConfigurationDocument): SiteDraft => SiteDraft.of(rev
 const textOf = (messages: readonly Message[]): string => messages.map(({ text }) => text).join('\n')
 
 function changed(before: ConfigurationDocument, body: EditBody | CanaryBody): Outcome {
-  const { draft, document } = outcomeOf(before, hosts[0]!, store, (one) =>
+  const { draft, document } = outcomeOf(converted(before, hosts[0]!, store), hosts[0]!, store, (one) =>
     'percent' in body ? setCanary(one, body) : editSite(one, body),
   )
   return { draft, document, warnings: textOf(draft.out.warnings) }

@@ -1,5 +1,4 @@
 /** Moves a site to other servers or to another pool, for an edit and for a canary. Pure. */
-import type { Steps } from '../../../base/slices/steps.ts'
 import { ownPoolsOf } from '../../../config/expansion/own-pools.ts'
 import { withSitePool } from '../../../config/expansion/write-back.ts'
 import type { Member, Pool } from '../../../config/schema/document.ts'
@@ -27,14 +26,14 @@ import {
 const maxDrainMs: number = 720 * 3600_000
 
 /** Applies the fields of an edit that move the site. */
-export function* moveSite(draft: SiteDraft, { servers, pool, drain }: EditBody): Steps {
+export function moveSite(draft: SiteDraft, { servers, pool, drain }: EditBody): void {
   const { out } = draft
   if (servers !== undefined && pool !== undefined)
     return out.refuse('/pool', siteMessages.exactlyOne({ fields: ['servers', 'pool'] }))
   const drainMs = drain === undefined ? defaultDrainMs : parseDuration(drain)
   if (drainMs === undefined || drainMs > maxDrainMs) return out.refuse('/drain', siteMessages.invalidDrain())
   if (drain !== undefined && servers === undefined) return out.refuse('/drain', siteMessages.drainNeedsServers())
-  if (servers !== undefined) yield* moveToServers(draft, servers, drainMs)
+  if (servers !== undefined) moveToServers(draft, servers, drainMs)
   if (pool !== undefined) moveToPool(draft, pool, '/pool')
 }
 
@@ -56,7 +55,7 @@ function followersOf(draft: SiteDraft, main: readonly Pool[]): Pool[] {
 }
 
 /** The pools keep their names, and with them their settings and sessions. */
-function* moveToServers(draft: SiteDraft, texts: readonly string[], drainMs: number): Steps {
+function moveToServers(draft: SiteDraft, texts: readonly string[], drainMs: number): void {
   const pool = mainPoolOf(draft)
   if (pool === undefined) return draft.out.refuse('/servers', siteMessages.noSinglePool())
   const wanted = readTargets(draft, pool, texts)
@@ -66,8 +65,7 @@ function* moveToServers(draft: SiteDraft, texts: readonly string[], drainMs: num
     const own = new Set(serversOf(draft, one))
     // A path that has only some of the servers stays with them, unless they all leave.
     const follows = one === pool || mainPools.includes(one.name) || present.isSubsetOf(own) || own.isDisjointFrom(kept)
-    if (follows && draft.out.problems.length === 0)
-      yield* setMembers(draft, draft.poolNamed(one.name)!, wanted, drainMs)
+    if (follows && draft.out.problems.length === 0) setMembers(draft, draft.poolNamed(one.name)!, wanted, drainMs)
   }
   nameRoutesLeft(
     draft,

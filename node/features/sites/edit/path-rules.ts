@@ -1,5 +1,4 @@
 /** The path rules of a site: the targets and refusals of its `paths`. Pure. */
-import type { Steps } from '../../../base/slices/steps.ts'
 import { inherit } from '../../../config/inheritance/inherit.ts'
 import { withSetting } from '../../../config/inheritance/write.ts'
 import { poolNameOf, usualPoolName, withoutTarget } from '../../../config/expansion/own-pools.ts'
@@ -15,10 +14,9 @@ import { siteMessages } from '../messages/en.ts'
 import { originFields, originText } from './redirect-origin.ts'
 import type { SiteDraft } from './draft.ts'
 import { pathIn, withPath } from './entries.ts'
-import { carryGuards } from './mounts.ts'
-import { openPath, putRefusal, removeRefusal } from './refusals.ts'
+import { confirmRedirectedRefusal, openPath, putRefusal, removeRefusal } from './refusals.ts'
 import { membersFor, serversAt } from './servers.ts'
-import { addsSlash, checkReached, confirmLostGuards, overtake, prefixOfRule, sharedRewrite } from './rule-routes.ts'
+import { addsSlash, checkReached, confirmLostRedirect, overtake, prefixOfRule, sharedRewrite } from './rule-routes.ts'
 
 /** Accepts `/api`, `/api/` and `/api/*`. */
 export function readPath({ out }: SiteDraft, text: string, field: string): string | undefined {
@@ -28,7 +26,7 @@ export function readPath({ out }: SiteDraft, text: string, field: string): strin
   return prefixOf(typed.replaceAll(/[^!-~]+/g, (part) => encodeURIComponent(part)))
 }
 
-export function* putRule(draft: SiteDraft, rule: PathRule, field: string): Steps {
+export function putRule(draft: SiteDraft, rule: PathRule, field: string): void {
   const { out, results } = draft
   const { pool, servers, redirect, status, permanent, keepPath, replacePrefix } = rule
   const path = readPath(draft, rule.path, `${field}/path`)
@@ -41,14 +39,16 @@ export function* putRule(draft: SiteDraft, rule: PathRule, field: string): Steps
   if (replacePrefix !== undefined && !/^\/[!-~]*$/.test(replacePrefix.replace(/[?#*]|\/\.\.?(\/|$)/, ' ')))
     return out.refuse(`${field}/replacePrefix`, siteMessages.invalidPath({ text: replacePrefix }))
   if (status !== undefined) {
-    yield* putRefusal(draft, path, status, field)
+    putRefusal(draft, path, status, field)
     return void results.push(siteMessages.resultRefused({ path, status }))
   }
   const old = pathIn(draft.entry, path) ?? { path }
   const target = redirect === undefined ? forwarding(draft, old, rule, field) : redirection(draft, path, rule, field)
   if (target === undefined) return
+  if (redirect === undefined) confirmLostRedirect(draft, path)
+  if (redirect === undefined && old.redirect !== undefined) confirmRedirectedRefusal(draft, path)
   // A route that was behind a refusal or a redirect does not pass its rewrite on.
-  const wasHidden = openPath(draft, path, field, redirect === undefined) || old.redirect !== undefined
+  const wasHidden = openPath(draft, path, field) || old.redirect !== undefined
   const prefix = replacePrefix ?? (wasHidden ? path : undefined)
   if (redirect === undefined) dropRefusingRoutes(draft, path)
   const rewrite = redirect === undefined && sharedRewrite(draft, path)
@@ -87,8 +87,6 @@ export function* putRule(draft: SiteDraft, rule: PathRule, field: string): Steps
     members: fresh.map((member) => member.name),
     isNeeded: fresh.length === target.servers?.length,
   })
-  draft.forwardedPaths.set(path, field)
-  yield* carryGuards(draft, path)
   results.push(
     replacePrefix === undefined
       ? siteMessages.resultForwarded({ path, name })
@@ -171,7 +169,6 @@ const withRoutes = (entry: SiteEntry, routes: EntryRoute[]): SiteEntry =>
 function dropRefusingRoutes(draft: SiteDraft, path: string): void {
   const found =
     draft.entry!.routes?.filter((route) => prefixOfRule(route) === path && !isServing({ hosts: [], ...route })) ?? []
-  confirmLostGuards(draft, found, path)
   if (found.length > 0)
     draft.edit((entry) =>
       withRoutes(
@@ -181,7 +178,7 @@ function dropRefusingRoutes(draft: SiteDraft, path: string): void {
     )
 }
 
-export function* removeRule(draft: SiteDraft, text: string, field: string): Steps {
+export function removeRule(draft: SiteDraft, text: string, field: string): void {
   const { out } = draft
   const path = readPath(draft, text, field)
   if (path === undefined) return
@@ -189,7 +186,7 @@ export function* removeRule(draft: SiteDraft, text: string, field: string): Step
   const placed = draft.routes.find(({ route }) => prefixOfRule(route) === path)
   if (!wasRefused && placed === undefined) return out.refuse(field, siteMessages.noRule({ path }))
   draft.results.push(siteMessages.resultNoRule({ path }))
-  if (placed === undefined || (wasRefused && draft.entry === undefined) || !(yield* draft.requireEntry(field))) return
+  if (placed === undefined || (wasRefused && draft.entry === undefined) || !draft.requireEntry(field)) return
   const entry = draft.entry!
   const gone = entry.routes?.filter((route) => prefixOfRule(route) === path || addsSlash(route, path)) ?? []
   const old = pathIn(entry, path)
@@ -201,7 +198,7 @@ export function* removeRule(draft: SiteDraft, text: string, field: string): Step
       )
     return
   }
-  confirmLostGuards(draft, gone, path)
+  confirmLostRedirect(draft, path)
   const next = withPath(
     withRoutes(entry, entry.routes?.filter((route) => !gone.includes(route)) ?? []),
     path,

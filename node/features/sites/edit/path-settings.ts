@@ -1,6 +1,5 @@
 /** The settings of a site's paths besides their targets: their policies, timeouts and body limits. Pure. */
 import { routeBodyLimitOf } from '../../../config/filters/resolve.ts'
-import type { Steps } from '../../../base/slices/steps.ts'
 import { withPolicy } from '../../../config/expansion/write-back.ts'
 import type { SitePath } from '../../../config/schema/site.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
@@ -38,7 +37,7 @@ export function setPathPolicies(draft: SiteDraft, paths: NonNullable<EditBody['p
 }
 
 /** Runs after the rules of the request, so that a new rule gets the limits too. */
-export function* setPathLimits(draft: SiteDraft, limits: NonNullable<EditBody['pathLimits']>): Steps {
+export function setPathLimits(draft: SiteDraft, limits: NonNullable<EditBody['pathLimits']>): void {
   const { timeout, maxRequestBodyBytes: limit = 0 } = limits
   const path = readPath(draft, limits.path, `${field}/path`)
   if (path === undefined) return
@@ -49,7 +48,7 @@ export function* setPathLimits(draft: SiteDraft, limits: NonNullable<EditBody['p
   const outer = routeBodyLimitOf(listener, taker)
   const isRaised = outer > 0 && limit > outer
   if (!timeout && !isRaised && (timeout === undefined || pathIn(draft.entry, path)?.timeouts === undefined)) return
-  if (!(yield* draft.requireEntry(field))) return
+  if (!draft.requireEntry(field)) return
   // A shorter limit for the whole request would end it first.
   const { request } = taker.timeouts ?? {}
   const isCut = Boolean(timeout) && request !== undefined && durationMs(request) < durationMs(timeout!)

@@ -9,7 +9,6 @@ import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 import { mainPoolOf, putPool } from './servers.ts'
-import type { Steps } from '../../../base/slices/steps.ts'
 import { completed } from '../../../config/expansion/complete.ts'
 import { shapes } from '../../../config/expansion/shapes.ts'
 
@@ -23,27 +22,27 @@ export function mainPoolsOf(draft: SiteDraft): Pool[] {
   return [...names].map((name) => draft.poolNamed(name)!)
 }
 
-function* changePools(draft: SiteDraft, field: string, result: Message, change: (pool: Pool) => Pool): Steps {
+function changePools(draft: SiteDraft, field: string, result: Message, change: (pool: Pool) => Pool): void {
   const names = mainPoolsOf(draft).map(({ name }) => name)
   if (names.length === 0) return draft.out.refuse(field, siteMessages.noServers())
   const { stored } = draft
   // The servers of a canary follow those of the site, so each pool is read after the ones before it have changed.
   for (const name of names) {
     const pool = draft.poolNamed(name)!
-    if (!same(pool, change(pool)) && draft.out.problems.length === 0) yield* putPool(draft, change(pool), field)
+    if (!same(pool, change(pool)) && draft.out.problems.length === 0) putPool(draft, change(pool), field)
   }
   if (draft.stored !== stored) draft.results.push(result)
 }
 
 export const stickyOf = (pool: Pool | undefined): string => pool?.persistence?.type ?? 'none'
 
-export function* setSticky(draft: SiteDraft, type: NonNullable<EditBody['sticky']>): Steps {
+export function setSticky(draft: SiteDraft, type: NonNullable<EditBody['sticky']>): void {
   const results = {
     none: siteMessages.resultNotSticky({ hosts: draft.hosts }),
     cookie: siteMessages.resultStickyCookie({ hosts: draft.hosts }),
     source: siteMessages.resultStickySource({ hosts: draft.hosts }),
   }
-  yield* changePools(draft, '/sticky', results[type], (pool) => {
+  changePools(draft, '/sticky', results[type], (pool) => {
     if (stickyOf(pool) === type) return pool
     return type === 'none'
       ? without(pool, 'persistence')
@@ -61,7 +60,7 @@ export function healthPathOf(pool: Pool | undefined): string | null {
 }
 
 /** @param wanted empty: back to the check of a site that was published without a path */
-export function* setHealthPath(draft: SiteDraft, wanted: string): Steps {
+export function setHealthPath(draft: SiteDraft, wanted: string): void {
   const { hosts, out } = draft
   const field = '/healthPath'
   if (!/^(\/[!-"$-~]*)?$/.test(wanted)) return out.refuse(field, siteMessages.invalidHealthPath({ text: wanted }))
@@ -77,7 +76,7 @@ export function* setHealthPath(draft: SiteDraft, wanted: string): Steps {
     const present = pool !== undefined && isWebCheck(pool) ? pool.healthCheck!.expectStatus : undefined
     return present === undefined || present === healthStatuses.withoutPath ? healthStatuses.withPath : present
   }
-  yield* changePools(draft, field, siteMessages.resultHealthPath({ path, statuses: statusesFor(pools[0]) }), (pool) => {
+  changePools(draft, field, siteMessages.resultHealthPath({ path, statuses: statusesFor(pools[0]) }), (pool) => {
     if ((healthPathOf(pool) ?? '') === wanted) return pool
     const type = pool.tls === undefined ? 'http' : 'https'
     const check = isWebCheck(pool)

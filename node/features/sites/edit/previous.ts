@@ -1,10 +1,15 @@
 /** Finds the servers that a site had before its last move. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { same } from '../../../config/values/same.ts'
 import type { SiteSettings } from '../api-schemas.ts'
 import { SiteDraft } from './draft.ts'
-import type { History } from './origin.ts'
 import { mainPoolOf, serversOf } from './servers.ts'
+
+export interface History {
+  readonly revision: number
+  documentSteps(revision: number): Steps<ConfigurationDocument | undefined>
+}
 
 /** Each revision is rebuilt and its routes are read, so more would delay the console's dialog on a large site. */
 const maxRevisions: number = 25

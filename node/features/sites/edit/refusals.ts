@@ -3,11 +3,12 @@ import type { Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
-import { freeName, hasConditions, matchesAllPaths, nameLike } from '../../../config/sites/route-hosts.ts'
+import { freeName, hasConditions, matchesAllPaths } from '../../../config/sites/route-hosts.ts'
 import { isBelow, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { without } from '../../../config/values/fields.ts'
 import { siteMessages } from '../messages/en.ts'
+import { refusalName } from './bypass.ts'
 import type { SiteDraft } from './draft.ts'
 import {
   changeEntries,
@@ -22,7 +23,6 @@ import {
   withPath,
 } from './entries.ts'
 import { addsSlash, checkReached, prefixOfRule } from './rule-routes.ts'
-import type { Steps } from '../../../base/slices/steps.ts'
 import { completed } from '../../../config/expansion/complete.ts'
 import { hasTarget } from '../../../config/expansion/site-routes.ts'
 import { shapes } from '../../../config/expansion/shapes.ts'
@@ -59,11 +59,11 @@ function longerPaths({ listeners, hosts }: SiteDraft, path: string): string[] | 
   return front.some(isPartial) ? undefined : [...new Set(front.flatMap(startsIn).map(prefixOf))]
 }
 
-export function* putRefusal(draft: SiteDraft, path: string, status: number, field: string): Steps {
+export function putRefusal(draft: SiteDraft, path: string, status: number, field: string): void {
   const longer = longerPaths(draft, path)
   // The policy of a wildcard would also refuse the path of the sites below it.
   if (longer === undefined || namesBelow(draft).length > 0) {
-    if (yield* draft.requireEntry(field)) putRefusingRoute(draft, path, status, field)
+    if (draft.requireEntry(field)) putRefusingRoute(draft, path, status, field)
     return
   }
   changeEntry(draft, (entry) => {
@@ -81,7 +81,6 @@ export function* putRefusal(draft: SiteDraft, path: string, status: number, fiel
       'deny',
     )
   })
-  draft.guardedPaths.push(path)
 }
 
 /** It goes behind the routes for parts of the path, and before all others, also patterns such as `\.php$`. */
@@ -108,18 +107,12 @@ function putRefusingRoute(draft: SiteDraft, path: string, status: number, field:
   checkReached(draft, path, field)
 }
 
-/** A refusal is confirmed by the name that its route would have. */
-const confirm = (draft: SiteDraft, { path }: SitePath): void =>
-  draft.skipGuard(nameLike(draft.hosts[0] + pathKey(path)), draft.listeners[0]!.name)
-
 /** Ends the refusal of a path, and the exception that its rule had. @returns whether it was refused */
 export function removeRefusal(draft: SiteDraft, path: string): boolean {
   const entries = ownEntries(draft).filter((entry) => pathIn(entry, path) !== undefined)
   changeEntries(draft, entries, (entry) => {
-    if (pathIn(entry, path)!.deny === true) {
-      confirm(draft, pathIn(entry, path)!)
+    if (pathIn(entry, path)!.deny === true)
       draft.out.steps.push(siteMessages.removesRefusal({ path, name: entry.name }))
-    }
     return withoutSpareExceptions(
       withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', false)),
       'deny',
@@ -128,28 +121,28 @@ export function removeRefusal(draft: SiteDraft, path: string): boolean {
   return entries.some((entry) => pathIn(entry, path)!.deny === true)
 }
 
-/**
- * Lets the requests for a path reach its new rule.
- * @param forwards false: the rule is a redirect, which opens no server
- * @returns whether it replaces a refusal
- */
-export function openPath(draft: SiteDraft, path: string, field: string, forwards: boolean): boolean {
+/** A redirect below a refused path has an exception, which opens no server until the path forwards. No effect shows that. */
+export function confirmRedirectedRefusal(draft: SiteDraft, path: string): void {
+  const refusal = refusalAt(
+    withPath(draft.entry!, path, (old) => withException(old, 'deny', false)),
+    path,
+  )
+  if (refusal !== undefined) draft.skipGuard(refusalName(draft, refusal.path), draft.listeners[0]!.name)
+}
+
+/** Lets the requests for a path reach its new rule. @returns whether it replaces a refusal */
+export function openPath(draft: SiteDraft, path: string, field: string): boolean {
   const own = ownEntries(draft)
   const other = coveringEntries(draft).find((entry) => !own.includes(entry) && refusalAt(entry, path) !== undefined)
   if (other !== undefined) draft.out.refuse(field, siteMessages.otherPolicy({ name: other.name }))
-  const isRedirect = pathIn(draft.entry, path)?.redirect !== undefined
-  changeEntries(draft, own, (entry) => {
-    // The exception of a redirect has not opened any server yet.
-    const refusal = refusalAt(
-      isRedirect ? withPath(entry, path, (old) => withException(old, 'deny', false)) : entry,
-      path,
-    )
-    if (refusal === undefined) return entry
-    if (forwards) confirm(draft, refusal)
-    return withoutSpareExceptions(
-      withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', true)),
-      'deny',
-    )
-  })
+  changeEntries(
+    draft,
+    own.filter((entry) => refusalAt(entry, path) !== undefined),
+    (entry) =>
+      withoutSpareExceptions(
+        withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', true)),
+        'deny',
+      ),
+  )
   return own.some((entry) => pathIn(entry, path)?.deny === true)
 }

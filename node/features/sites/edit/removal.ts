@@ -1,11 +1,13 @@
-/** Removes a site's entry, and offers each part of the document that nothing else uses. Pure. */
+/**
+ * Removes a site's entry, and offers each part of the document that nothing else uses. A part that serves only this
+ * site's names goes by default. One that the next site could use stays: a declared listener, a VIP or an account. Pure.
+ */
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { separateRedirect } from './separate-redirect.ts'
 import { hasRouting } from '../../../config/expansion/site-routes.ts'
 import type { ConfigurationDocument, ExpandedDocument, Listener } from '../../../config/schema/document.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
-import { isServing } from '../../../config/schema/maintenance.ts'
 import { namesOn, routesWithDefault, siteNames } from '../../../config/sites/reach.ts'
 import { referencesIn } from '../../../config/sites/references.ts'
 import { poolsOf } from '../../../config/sites/route-hosts.ts'
@@ -13,7 +15,6 @@ import { sameValue } from '../../../config/values/compare.ts'
 import { without } from '../../../config/values/fields.ts'
 import { certificateCovers, routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { placesOf, vipNamesOf } from '../../../config/values/listener-address.ts'
-import { copiedSite } from './stored-copies.ts'
 import type { RemovalPart, RemovalQuery } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { namesInCertificate } from './certificate-choice.ts'
@@ -28,22 +29,18 @@ import {
 import type { SiteDraft } from './draft.ts'
 import { updateExclusions } from './exclusion-hosts.ts'
 import { updateChecks } from './health-checks.ts'
-import { closeNames, retarget } from './left-names.ts'
-import type { Origin } from './origin.ts'
+import { retarget, warnOfFallThrough } from './left-names.ts'
 
 interface Options extends RemovalQuery {
-  readonly origin: Origin | undefined
   readonly isAdministrator: boolean
 }
-
-type Has = (document: ExpandedDocument) => boolean
 
 const named = (name: string) => (one: { readonly name: string }) => one.name === name
 
 /** Returns the parts in the order of their dependencies: keeping one can take later ones off the list. */
 export function* removeSite(draft: SiteDraft, options: Options): Steps<RemovalPart[]> {
   separateRedirect(draft)
-  return (yield* draft.requireEntry('')) ? yield* new Removal(draft, options).run() : []
+  return draft.requireEntry('') ? yield* new Removal(draft, options).run() : []
 }
 
 class Removal {
@@ -91,13 +88,10 @@ class Removal {
     } else {
       this.#removeRedirects(hosts)
       this.#removeMonitors(hosts)
-      this.#removeCopies(hosts)
     }
     yield
     updateExclusions(draft, this.#listeners, '', [], hosts)
-    yield* closeNames(draft, entry, hosts, this.#listeners, (listener) =>
-      this.#offer(`guard/${listener}`, siteMessages.dropsGuard({ listener }), false),
-    )
+    warnOfFallThrough(draft, hosts, this.#listeners)
     if (kept.length === 0) {
       const steps = [
         () => this.#removePools(pools),
@@ -106,7 +100,6 @@ class Removal {
         ...this.#listeners.map((listener) => () => this.#removeListener(listener)),
         ...certificates.map((name) => () => this.#removeOrder(name, hosts)),
         () => this.#removeAccounts(),
-        () => this.#restoreOrders(),
         () => this.#removeProviders(),
         () => this.#removeVips(),
       ]
@@ -130,24 +123,13 @@ class Removal {
     return isRemoved
   }
 
-  #isOlder(has: Has): boolean {
-    const { origin } = this.#options
-    return origin !== undefined && has(origin.before)
-  }
-
-  #cameWithSite(has: Has): boolean {
-    const { origin } = this.#options
-    return origin !== undefined && !has(origin.before) && has(origin.after)
-  }
-
-  /** Sets an optional section, which goes with its last content unless it is older than the site. */
+  /** Sets an optional section, which goes with its last content. */
   #setSection<Key extends 'monitors' | 'authProviders' | 'acme'>(
     key: Key,
     value: ConfigurationDocument[Key],
     isEmpty: boolean,
   ): void {
-    if (isEmpty && !this.#isOlder((old) => old[key] !== undefined))
-      this.#draft.stored = without(this.#draft.stored, key)
+    if (isEmpty) this.#draft.stored = without(this.#draft.stored, key)
     else this.#draft.set({ [key]: value })
   }
 
@@ -177,14 +159,6 @@ class Removal {
       this.#setSection('monitors', monitors, monitors.length === 0)
   }
 
-  #removeCopies(hosts: readonly string[]): void {
-    const listeners = this.#draft.stored.listeners.map((listener) => {
-      const routes = listener.routes.filter((route) => !hosts.includes(copiedSite(route)?.host ?? ''))
-      return routes.length === listener.routes.length ? listener : { ...listener, routes }
-    })
-    this.#draft.set({ listeners })
-  }
-
   /** A pool of the entry that stays becomes a pool of the document. */
   #removePools(reached: readonly string[]): void {
     const draft = this.#draft
@@ -212,14 +186,11 @@ class Removal {
       const expanded = draft.document.listeners.find(named(listener.name))!
       if (!tls?.certificates.includes(name) || namesOn(expanded).some((host) => certificateCovers(names, host)))
         continue
-      const servesAnyName = routesWithDefault(expanded).some((route) => route.hosts.length === 0 && isServing(route))
       if (tls.certificates.length === 1 && routesWithDefault(listener).length > 0) continue
-      const has: Has = (old) => old.listeners.find(named(listener.name))?.tls?.certificates.includes(name) === true
       const isOnlyForSite = [...names].every((host) => hosts.includes(host))
-      const byDefault = isOnlyForSite ? !this.#isOlder(has) : !servesAnyName && this.#cameWithSite(has)
       const text = siteMessages.detachesCertificate({ name, listener: listener.name })
       const certificates = tls.certificates.filter((one) => one !== name)
-      if (this.#offer(`certificate/${listener.name}/${name}`, text, byDefault))
+      if (this.#offer(`certificate/${listener.name}/${name}`, text, isOnlyForSite))
         draft.editListeners([listener], (one) => ({ ...one, tls: { ...tls, certificates } }))
     }
   }
@@ -242,7 +213,7 @@ class Removal {
       )
     if (now !== undefined && (routesWithDefault(now).length > 0 || now.redirectToHttps !== undefined || hasFallback))
       return
-    const byDefault = declared === undefined || this.#cameWithSite((one) => one.listeners.some(named(name)))
+    const byDefault = declared === undefined
     const isNamed = referencesIn(stored, 'listener').has(name)
     const isRemoved = !isNamed && this.#offer(`listener/${name}`, siteMessages.removesListener({ name }), byDefault)
     if (isRemoved) draft.set({ listeners: stored.listeners.filter((one) => one !== declared) })
@@ -266,11 +237,10 @@ class Removal {
       (orderOf(draft.document, name) !== undefined && orderOf(draft.stored, name) === undefined)
     )
       return
-    const isNew = !this.#isOlder((old) => orderOf(old, name)?.hosts.some((host) => hosts.includes(host)) === true)
     const others = new Set(siteNames(draft.document))
     const own = order.hosts.filter((host) => hosts.includes(host) && !others.has(host))
     if (!isCertificateUsed(draft, name)) {
-      const isRemoved = this.#offer(`renewal/${name}`, siteMessages.endsRenewal({ name }), isNew)
+      const isRemoved = this.#offer(`renewal/${name}`, siteMessages.endsRenewal({ name }), true)
       putOrder(draft, isRemoved ? { ...order, hosts: [] } : order)
       if (isRemoved && draft.store.certificates.some(named(name)))
         draft.out.warnings.push(siteMessages.certificateStays({ name }))
@@ -278,7 +248,7 @@ class Removal {
       const shrinks =
         own.length > 0 &&
         own.length < order.hosts.length &&
-        this.#offer(`renewal/${name}`, siteMessages.shrinksOrder({ name, hosts: own }), isNew)
+        this.#offer(`renewal/${name}`, siteMessages.shrinksOrder({ name, hosts: own }), true)
       putOrder(draft, shrinks ? { ...order, hosts: order.hosts.filter((host) => !own.includes(host)) } : order)
     }
   }
@@ -290,8 +260,8 @@ class Removal {
     const accounts = acme.accounts.filter(
       ({ name }) =>
         document.acme!.certificates.some(({ account = name }) => account === name) ||
-        !this.#cameWithSite((old) => old.acme?.accounts.some(named(name)) === true) ||
-        !this.#offer(`account/${name}`, siteMessages.removesAccount({ name }), this.#options.isAdministrator),
+        !this.#before.acme!.certificates.some(({ account = name }) => account === name) ||
+        !this.#offer(`account/${name}`, siteMessages.removesAccount({ name }), false),
     )
     if (accounts.length < acme.accounts.length)
       this.#setSection(
@@ -301,40 +271,18 @@ class Removal {
       )
   }
 
-  /** Publishing writes down the account and challenge that other orders have had by default. */
-  #restoreOrders(): void {
-    const { origin } = this.#options
-    const { document, stored } = this.#draft
-    const frameOf = ({ acme, listeners }: ExpandedDocument): unknown => [
-      acme?.accounts,
-      listeners.map(({ port }) => port),
-    ]
-    if (origin === undefined || !sameValue(frameOf(document), frameOf(origin.before))) return
-    for (const order of stored.acme?.certificates ?? []) {
-      const old = orderOf(origin.before, order.name)
-      if (old !== undefined && sameValue(order, orderOf(origin.after, order.name)) && sameValue(old.hosts, order.hosts))
-        putOrder(this.#draft, old)
-    }
-  }
-
-  /** The passwords that were made for the site. */
+  /** The passwords that only this site asks for. */
   #removeProviders(): void {
     const { stored } = this.#draft
     const { authProviders } = stored
     const own = referencesIn(this.#entry, 'provider')
     if (authProviders?.basic === undefined || own.size === 0) return
     const used = referencesIn(stored, 'provider')
-    const isNew = (name: string): boolean =>
-      !this.#isOlder((old) => old.authProviders?.basic?.some(named(name)) === true)
     const basic = authProviders.basic.filter(
       ({ name }) =>
         !own.has(name) ||
         used.has(name) ||
-        !this.#offer(
-          `provider/${name}`,
-          siteMessages.removesProvider({ name }),
-          this.#options.isAdministrator && isNew(name),
-        ),
+        !this.#offer(`provider/${name}`, siteMessages.removesProvider({ name }), this.#options.isAdministrator),
     )
     const next = { ...authProviders, basic }
     if (basic.length < authProviders.basic.length)
@@ -348,14 +296,7 @@ class Removal {
     if (unused.size === 0) return
     const used = referencesIn(draft.document, 'vip')
     for (const name of unused)
-      if (
-        !used.has(name) &&
-        this.#offer(
-          `vip/${name}`,
-          siteMessages.removesVip({ name }),
-          this.#cameWithSite(({ vips }) => vips.some(named(name))),
-        )
-      )
+      if (!used.has(name) && this.#offer(`vip/${name}`, siteMessages.removesVip({ name }), false))
         draft.set({ vips: draft.stored.vips.filter((vip) => vip.name !== name) })
   }
 }

@@ -1,4 +1,5 @@
 /** Reads the routes of a site as path rules. Pure. */
+import { clientConditionsOf } from '../../../changes/exposure/view.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import type { Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
@@ -8,8 +9,7 @@ import { asRoute, conditionsIn, rulesFor, setsPath } from '../../../config/sites
 import { hasConditions, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { literalStarts } from '../../../config/overlap/pattern-starts.ts'
 import { hasPattern, overlaps, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
-import { without } from '../../../config/values/fields.ts'
-import { guardsOf, isDenyRoute, isEnabled, refusesByRule } from '../../../config/values/guards.ts'
+import { isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import type { PathRule } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { originText } from './redirect-origin.ts'
@@ -62,7 +62,6 @@ export function overtake(draft: SiteDraft, path: string): void {
       const taker = routes.find((route) => takesAll(route, path))
       if (taker === undefined || originOf(draft.expansion, taker) !== undefined) continue
       if (!routes.some((route) => route !== taker && isServing(route))) continue
-      if (isDenyRoute(taker) || refusesByRule(taker)) draft.skipGuard(taker.name, listener.name)
       before.add(taker.name)
     }
   if (before.size > 0)
@@ -99,22 +98,13 @@ export function checkReached(draft: SiteDraft, path: string, field: string): voi
   }
 }
 
-/** Routes of the entry that go must be confirmed if they keep clients out. A redirect does so behind a route for some clients. */
-export function confirmLostGuards(draft: SiteDraft, gone: readonly EntryRoute[], path: string): void {
-  const { entry, routes, expansion } = draft
-  for (const [at, { listener, route }] of routes.entries()) {
-    const { site, field } = originOf(expansion, route) ?? {}
-    if (site !== entry!.name || !gone.some((one) => field === `/routes/${entry!.routes!.indexOf(one)}`)) continue
-    const allowsSome = routes
-      .slice(0, at)
-      .some((one) => one.listener === listener && isServing(one.route) && overlaps(one.route, path))
-    const guards = Object.keys(without(guardsOf(route), 'maxRequestBodyBytes'))
-    if (
-      isDenyRoute(route) ||
-      refusesByRule(route) ||
-      guards.length > 0 ||
-      (allowsSome && !isServing(route) && !addsSlash(route, path))
-    )
-      draft.skipGuard(route.name, listener.name)
+/** Behind a route for some clients, the redirect of a path keeps the others out. Effects do not count it as a guard. */
+export function confirmLostRedirect(draft: SiteDraft, path: string): void {
+  for (const listener of draft.listeners) {
+    const routes = reachedRoutes(listener, draft.host)
+    const at = routes.findIndex((route) => route.redirect !== undefined && prefixOfRule(route) === path)
+    const admitsSome = (route: Route): boolean =>
+      isServing(route) && clientConditionsOf(route).length > 0 && overlaps(route, path)
+    if (at >= 0 && routes.slice(0, at).some(admitsSome)) draft.skipGuard(routes[at]!.name, listener.name)
   }
 }

@@ -1,6 +1,5 @@
 /** Changes a site's pools and their members. A server that stays keeps its name and settings. Pure. */
 import { addressesOf } from '../../../config/values/listener-address.ts'
-import type { Steps } from '../../../base/slices/steps.ts'
 import { completed } from '../../../config/expansion/complete.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import { poolNameOf, withOwnPool, withoutTarget } from '../../../config/expansion/own-pools.ts'
@@ -103,7 +102,7 @@ export function membersFor(
 }
 
 /** @param drainMs how long the servers that leave keep their sessions; 0 also ends earlier drains */
-export function* setMembers(draft: SiteDraft, shared: Pool, servers: readonly Endpoint[], drainMs: number): Steps {
+export function setMembers(draft: SiteDraft, shared: Pool, servers: readonly Endpoint[], drainMs: number): void {
   const { hosts, out } = draft
   const textOf = (server: Endpoint): string => memberText(shared, server)
   const wanted = new Set(servers.map(textOf))
@@ -132,7 +131,7 @@ export function* setMembers(draft: SiteDraft, shared: Pool, servers: readonly En
       return { ...member, state: 'drain', disableAt: new Date(nowMs + drainMs).toISOString() }
     return gone.includes(member) ? [] : member
   })
-  const name = yield* putPool(draft, { ...shared, members: [...kept, ...added] }, '/servers')
+  const name = putPool(draft, { ...shared, members: [...kept, ...added] }, '/servers')
   if (name === undefined) return
   for (const [list, step] of [
     [added, siteMessages.addsServers],
@@ -195,7 +194,7 @@ export const withPoolReplaced = (entry: SiteEntry, from: readonly string[], to: 
  * @param field of the request
  * @returns the name of the site's pool; undefined if the change is refused
  */
-export function* putPool(draft: SiteDraft, pool: Pool, field: string): Steps<string | undefined> {
+export function putPool(draft: SiteDraft, pool: Pool, field: string): string | undefined {
   const { out } = draft
   const old = draft.poolNamed(pool.name)!
   if (!isShared(draft, old)) {
@@ -209,7 +208,7 @@ export function* putPool(draft: SiteDraft, pool: Pool, field: string): Steps<str
     draft.setExpanded({ pools: draft.document.pools.map((one) => (one === old ? pool : one)) })
     return pool.name
   }
-  if (!(yield* draft.requireEntry(field))) return undefined
+  if (!draft.requireEntry(field)) return undefined
   const name = freeName(draft.entry!.name, new Set(draft.document.pools.map((one) => one.name)))
   const copy = withOwnChecks(draft, { ...without(pool, 'xds', 'managedBy'), name })
   const moved = withPoolReplaced(draft.entry!, [old.name], name)

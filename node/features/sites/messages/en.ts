@@ -15,7 +15,6 @@ export const siteMessages = defineMessages('site', {
   plainOnTlsPort: 'clients expect HTTPS on port 443; choose another port for plain HTTP',
   samePorts: 'must differ from the HTTPS port',
   listenerDisabled: 'listener {{name}} is disabled; enable it, or choose another port or VIP',
-  hostTaken: 'route {{route}} of listener {{listener}} already handles {{host}}; edit or remove that route',
   wouldBypass:
     'the site would bypass route {{route}} of listener {{listener}}, which applies to its host names now; confirm the bypass, or edit that route',
   needlessBypass: 'route {{route}} is not in the way of this site',
@@ -59,10 +58,7 @@ export const siteMessages = defineMessages('site', {
   noRule: 'the site has no rule for {{path}}',
   lastRule: 'the rule for {{path}} is the only route of the site; remove the site instead',
   noPart: '{{id}} is not among the parts that only this site uses: {{ids}}',
-  blocksNames:
-    'Listener {{listener}} keeps a route that responds to {{hosts}} with 404. Otherwise another route or the default pool would serve requests that the site restricts.',
   fallsThrough: 'Another route or the default pool of listener {{listener}} gets the requests for {{hosts}}.',
-  dropsGuard: 'Let listener {{listener}} serve these names without the restrictions of the site.',
   movesMonitor: 'Point monitor {{name}} at {{host}}.',
   movesCheck: 'Use the host {{host}} in the health check of pool {{name}}.',
   clearsCheck: 'Remove the host from the health check of pool {{name}}, which no site uses.',
@@ -115,14 +111,8 @@ export const siteMessages = defineMessages('site', {
   certificateInvalid: 'certificate {{name}} has expired or is not valid yet',
   resultCertificate: 'Clients of {{hosts}} get certificate {{name}}.',
   resultClosed: 'Visitors of {{hosts}} get the maintenance page in place of any content.',
-  resultOtherHosts:
-    'Requests with another Host header, such as the IP address, still reach pool {{name}} through listener {{listener}}. To stop them too, change its default pool or its routes for all hosts.',
-  resultUnknownHosts:
-    'On listener {{listener}}, this also applies to the IP address and to host names of no site, because they reach the same servers. To exempt a name, give it a route of its own.',
   resultFormerPool:
     'The IP address and host names of no site still reach the old servers in pool {{name}}, and keep the guards of site {{site}}. To end that, remove the pool from the site’s `formerPools`.',
-  resultUnknownHostsOpen:
-    'On listener {{listener}}, the guard also ends for the IP address and for host names of no site.',
   resultOpen: 'No route of {{hosts}} is in maintenance.',
   resultShare: 'Pool {{name}} gets {{percent}}% of the split requests for {{hosts}}.',
   resultFinished: 'The canary of {{hosts}} ends with {{percent}}% for pool {{name}}.',
@@ -138,7 +128,6 @@ export const siteMessages = defineMessages('site', {
   resultRewritten: 'Requests for {{path}} go to pool {{name}}, which gets {{path}}/page as {{target}}.',
   resultNoRule: 'Requests for {{path}} are handled like the paths around it.',
   otherPolicy: 'policy {{name}} sets this for other sites too; edit that policy',
-  routeLacksNames: 'route {{route}} of listener {{listener}} also serves this site; add {{hosts}} to that route first',
   wildcardCoversSites: 'the guards of the site would also apply to {{hosts}}; add exact names, or edit its policy',
   putsRefusal: 'Refuse {{path}} in site policy {{name}}.',
   removesRefusal: 'Stop refusing {{path}} in site policy {{name}}.',
@@ -150,18 +139,11 @@ export const siteMessages = defineMessages('site', {
   appliesBelow: 'This also applies to the sites below the wildcard, such as {{hosts}}.',
   lockedOut:
     '{{client}} still could not open {{url}}, because of {{guard}}; change that guard, or if it is on a route, run haechi site adopt {{host}} first',
-  carriesGuards: 'Copy the guards that these servers have at {{host}} to {{paths}}.',
-  resultCarried: 'The guards that these servers have at {{host}} also hold at {{paths}}.',
-  mountOpens:
-    '{{url}} would be a way around {{guard}}, which protects {{guarded}} and cannot be copied; guard that path first, or confirm the bypass of {{route}}',
-  resultMountOpen: '{{url}} leads to the same path of the same servers without {{guard}}. Guard that path too.',
   resultAllowed: 'Only these clients may use {{place}}: {{clients}}.',
   resultDenied: 'These clients get status 403 for {{place}}: {{clients}}.',
   resultNoClients: 'The site policy lists no clients for {{place}}.',
   resultExcepted: 'The site policy exempts these paths: {{paths}}.',
   otherServersStay: 'On listener {{listener}}, the site has other servers. Their pool {{name}} is not changed.',
-  listenerGuardsLost:
-    'listener {{route}} guards the site with {{fields}}, but listener {{listener}} does not; set them there, or confirm the bypass of {{route}}',
   movesGuard: 'Move {{guards}} from {{routes}} into the policy of {{host}}.',
   closesWayAround: 'On listener {{listener}}, requests such as {{url}} must now pass the guards too.',
   guardStays: 'Route {{route}} of listener {{listener}} keeps {{guards}}: {{cause}}.',
@@ -244,16 +226,16 @@ export const siteMessages = defineMessages('site', {
   ordersAndRenews: 'Order certificate {{name}}, and renew it automatically.',
   convertsSite: 'Turn the routes of {{hosts}} into the entry {{name}} of `sites`. Every request keeps its result.',
   staysInRoutes: '{{host}} stays in routes, because {{cause}}.',
-  notAnEntry: 'this site cannot become an entry of `sites`, because {{cause}}; make the change there',
-  redirectedName: 'site {{site}} has it in `redirectFrom`',
+  notAnEntry: '{{host}} consists of routes; to make this change, first run: haechi site adopt {{host}}',
+  redirectedName: '{{host}} is only redirected to {{site}}; change that site instead',
   sharedMaintenance:
     'the maintenance is set on listener {{listener}} or its route {{route}}, which serve other hosts too; end it there',
   poolOfSharedRoute: 'the site reaches pool {{name}} through a route for other hosts; change that route or the pool',
-  movesRedirect: 'Redirect {{hosts}} to {{host}}.',
-  extendsListener: 'Let listener {{name}} listen on {{address}} too.',
-  copiesListener: 'Add listener {{name}} with the settings of listener {{model}}.',
+  movesRedirect: 'Point the redirects of site {{name}} at {{host}}.',
+  listenerSettingsStay:
+    'The settings and routes of listener {{name}} do not apply on {{address}}, port {{port}}. If the site needs them there, change or add a listener instead.',
   listenerShared:
-    'listener {{name}} has limits or routes that the site shares with others; change the listener’s `vips` or `addresses` instead',
+    'the site has a position among the routes of listener {{name}}, and so all its addresses; change the listener’s `vips` or `addresses` instead',
   resultPlain: 'HTTP serves {{hosts}} without a redirect.',
   removesSite: 'Remove site {{name}}.',
   removesRedirect: 'Stop redirecting {{hosts}} to this site.',

@@ -16,8 +16,6 @@ export const site: Translation<typeof siteMessages> = {
   plainOnTlsPort: '클라이언트는 포트 443에서 HTTPS를 기대합니다. HTTP에는 다른 포트를 선택하세요',
   samePorts: 'HTTPS 포트와 달라야 합니다',
   listenerDisabled: '{{name}} 리스너는 사용 중지되었습니다. 다시 사용하거나 다른 포트나 VIP를 선택하세요',
-  hostTaken:
-    '{{host}}은(는) 이미 리스너 {{listener}}의 라우트 {{route}}에서 처리합니다. 그 라우트를 수정하거나 제거하세요',
   wouldBypass:
     '현재 이 호스트 이름에 적용되는 리스너 {{listener}}의 {{route}} 라우트를 우회하게 됩니다. 우회를 확인하거나 그 라우트를 수정하세요',
   needlessBypass: '{{route}} 라우트는 이 사이트를 막지 않습니다',
@@ -62,10 +60,7 @@ export const site: Translation<typeof siteMessages> = {
   noRule: '사이트에 {{path}} 규칙이 없습니다',
   lastRule: '{{path}} 규칙은 사이트의 유일한 라우트입니다. 대신 사이트를 제거하세요',
   noPart: '{{id}}은(는) 이 사이트만 사용하는 항목이 아닙니다. 해당 항목: {{ids}}',
-  blocksNames:
-    '리스너 {{listener}}에 {{hosts}} 요청에 404로 응답하는 라우트를 남깁니다. 그렇지 않으면 사이트가 제한하던 요청을 다른 라우트나 기본 풀이 처리합니다.',
   fallsThrough: '리스너 {{listener}}의 다른 라우트나 기본 풀이 {{hosts}} 요청을 받습니다.',
-  dropsGuard: '리스너 {{listener}}이(가) 사이트의 제한 없이 이 이름들을 처리하도록 합니다.',
   movesMonitor: '모니터 {{name}}의 대상을 {{host}}(으)로 바꿉니다.',
   movesCheck: '풀 {{name}}의 헬스 체크에 호스트 {{host}}을(를) 사용합니다.',
   clearsCheck: '어떤 사이트도 사용하지 않는 풀 {{name}}의 헬스 체크에서 호스트를 제거합니다.',
@@ -119,14 +114,8 @@ export const site: Translation<typeof siteMessages> = {
   certificateInvalid: '인증서 {{name}}이(가) 만료되었거나 아직 유효하지 않습니다',
   resultCertificate: '{{hosts}}의 클라이언트는 인증서 {{name}}을(를) 받습니다.',
   resultClosed: '{{hosts}}의 방문자는 모든 콘텐츠 대신 점검 페이지를 받습니다.',
-  resultOtherHosts:
-    'IP 주소 등 다른 Host 헤더를 사용한 요청은 리스너 {{listener}}을(를) 통해 풀 {{name}}에 계속 전달됩니다. 이 요청도 막으려면 기본 풀이나 모든 호스트용 라우트를 변경하십시오.',
-  resultUnknownHosts:
-    '리스너 {{listener}}에서는 IP 주소와 어느 사이트에도 속하지 않는 호스트 이름도 같은 서버에 전달되므로 함께 적용됩니다. 특정 이름을 제외하려면 전용 라우트를 추가하십시오.',
   resultFormerPool:
     'IP 주소와 어느 사이트에도 속하지 않는 호스트 이름은 계속 풀 {{name}}의 이전 서버에 전달되며 사이트 {{site}}의 제한도 유지됩니다. 해제하려면 사이트의 `formerPools`에서 이 풀을 제거하십시오.',
-  resultUnknownHostsOpen:
-    '리스너 {{listener}}에서 IP 주소와 어느 사이트에도 속하지 않는 호스트 이름에 대한 제한도 해제됩니다.',
   resultOpen: '{{hosts}}에는 점검 중인 라우트가 없습니다.',
   resultShare: '풀 {{name}}이(가) {{hosts}}의 분할 대상 요청 중 {{percent}}%를 받습니다.',
   resultFinished: '{{hosts}}의 카나리가 풀 {{name}} {{percent}}%로 종료됩니다.',
@@ -142,8 +131,6 @@ export const site: Translation<typeof siteMessages> = {
   resultRewritten: '{{path}} 요청은 풀 {{name}}(으)로 전달되며, {{path}}/page는 {{target}}(으)로 바뀝니다.',
   resultNoRule: '{{path}} 요청은 상위 경로와 같이 처리됩니다.',
   otherPolicy: '정책 {{name}}에서 다른 사이트에도 적용하는 설정입니다. 해당 정책을 수정하세요',
-  routeLacksNames:
-    '리스너 {{listener}}의 라우트 {{route}}도 이 사이트를 처리합니다. 먼저 그 라우트에 {{hosts}}을(를) 추가하세요',
   wildcardCoversSites: '사이트의 보호 설정이 {{hosts}}에도 적용됩니다. 정확한 이름을 추가하거나 정책을 수정하세요',
   putsRefusal: '사이트 정책 {{name}}에서 {{path}} 경로를 거부합니다.',
   removesRefusal: '사이트 정책 {{name}}에서 {{path}} 경로의 거부를 해제합니다.',
@@ -155,19 +142,12 @@ export const site: Translation<typeof siteMessages> = {
   appliesBelow: '{{hosts}} 등 와일드카드에 속하는 사이트에도 적용됩니다.',
   lockedOut:
     '{{guard}} 때문에 {{client}}은(는) 여전히 {{url}}에 접근할 수 없습니다. 그 보호 설정을 변경하거나, 라우트에 있다면 먼저 haechi site adopt {{host}}를 실행하세요',
-  carriesGuards: '이 서버가 {{host}}에서 받는 보호 설정을 {{paths}}에 복사합니다.',
-  resultCarried: '이 서버가 {{host}}에서 받는 보호 설정이 {{paths}}에도 적용됩니다.',
-  mountOpens:
-    '{{url}} 요청이 {{guarded}}을(를) 보호하는 {{guard}}을(를) 우회하게 되며, 이 설정은 복사할 수 없습니다. 먼저 그 경로를 보호하거나 {{route}} 우회를 확인하세요',
-  resultMountOpen: '{{url}} 요청은 {{guard}} 없이 같은 서버의 같은 경로에 도달합니다. 그 경로도 보호하세요.',
   resultAllowed: '다음 클라이언트만 {{place}}에 접근할 수 있습니다: {{clients}}.',
   resultDenied: '다음 클라이언트는 {{place}}에서 상태 코드 403을 받습니다: {{clients}}.',
   resultNoClients: '사이트 정책에 {{place}}의 클라이언트 목록이 없습니다.',
   resultExcepted: '사이트 정책에서 다음 경로는 제외합니다: {{paths}}.',
   otherServersStay:
     '리스너 {{listener}}에서는 사이트가 다른 서버를 사용합니다. 해당 풀 {{name}}은(는) 변경하지 않습니다.',
-  listenerGuardsLost:
-    '리스너 {{route}}은(는) {{fields}} 설정으로 사이트를 보호하지만 리스너 {{listener}}은(는) 그렇지 않습니다. 같은 설정을 추가하거나 {{route}} 우회를 확인하세요',
   movesGuard: '{{routes}}의 {{guards}} 설정을 {{host}}의 정책으로 옮깁니다.',
   closesWayAround: '리스너 {{listener}}에서 {{url}} 같은 요청에도 이제 보호 설정이 적용됩니다.',
   guardStays: '리스너 {{listener}}의 라우트 {{route}}에 {{guards}} 설정이 남습니다: {{cause}}.',
@@ -247,16 +227,16 @@ export const site: Translation<typeof siteMessages> = {
   ordersAndRenews: '{{name}} 인증서를 발급받고 자동으로 갱신합니다.',
   convertsSite: '{{hosts}}의 라우트를 `sites`의 {{name}} 항목으로 변환합니다. 모든 요청의 결과는 그대로입니다.',
   staysInRoutes: '{{host}}은(는) 라우트에 남습니다. 이유: {{cause}}.',
-  notAnEntry: '이 사이트는 `sites` 항목으로 변환할 수 없습니다. 이유: {{cause}}. 그곳에서 직접 변경하세요',
-  redirectedName: '{{site}} 사이트의 `redirectFrom`에 있는 이름입니다',
+  notAnEntry: '{{host}}은(는) 라우트로 구성되어 있습니다. 이 변경을 하려면 먼저 실행하세요: haechi site adopt {{host}}',
+  redirectedName: '{{host}}은(는) {{site}}(으)로 리디렉션만 됩니다. 그 사이트를 변경하세요',
   sharedMaintenance:
     '점검 모드가 다른 호스트도 제공하는 {{listener}} 리스너나 그 {{route}} 라우트에 설정되어 있습니다. 그곳에서 종료하세요',
   poolOfSharedRoute: '사이트가 다른 호스트용 라우트를 통해 {{name}} 풀에 연결됩니다. 그 라우트나 풀을 변경하세요',
-  movesRedirect: '{{hosts}}을(를) {{host}}(으)로 리디렉션합니다.',
-  extendsListener: '{{name}} 리스너가 {{address}}에서도 수신하도록 합니다.',
-  copiesListener: '{{model}} 리스너의 설정으로 {{name}} 리스너를 추가합니다.',
+  movesRedirect: '{{name}} 사이트의 리디렉션 대상을 {{host}}(으)로 바꿉니다.',
+  listenerSettingsStay:
+    '{{name}} 리스너의 설정과 라우트는 {{address}}의 {{port}} 포트에 적용되지 않습니다. 그곳에도 필요하면 리스너를 변경하거나 추가하세요.',
   listenerShared:
-    '{{name}} 리스너에는 사이트가 다른 호스트와 공유하는 제한이나 라우트가 있습니다. 리스너의 `vips` 또는 `addresses`를 변경하세요',
+    '사이트가 {{name}} 리스너의 라우트 사이에 위치를 지정했으므로 그 리스너의 모든 주소를 사용합니다. 리스너의 `vips` 또는 `addresses`를 변경하세요',
   resultPlain: 'HTTP가 리디렉션 없이 {{hosts}}을(를) 제공합니다.',
   removesSite: '{{name}} 사이트를 제거합니다.',
   removesRedirect: '{{hosts}}에서 이 사이트로의 리디렉션을 중지합니다.',

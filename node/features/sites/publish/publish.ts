@@ -21,7 +21,7 @@ import { readHosts, readServers } from '../edit/addresses.ts'
 import { keepChallenges, withChosenCertificate, type CertificateStore } from '../edit/certificate-choice.ts'
 import { Findings } from '../edit/findings.ts'
 import { withMonitor } from './monitor.ts'
-import { checkPlacement } from '../edit/placement.ts'
+import { checkPlacement } from './placement.ts'
 import type { Revision } from '../../../config/revision/revision.ts'
 
 export interface Publication {

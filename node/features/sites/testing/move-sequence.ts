@@ -12,7 +12,7 @@ import type { TestProxy } from '../../../traffic/proxy/testing/proxy.ts'
 import type { CanaryBody, EditBody } from '../api-schemas.ts'
 import { setAccess } from '../edit/access.ts'
 import { setCanary } from '../edit/canary.ts'
-import { historyOf, outcomeOf, valid, type Change } from './drafts.ts'
+import { converted, historyOf, outcomeOf, valid, type Change } from './drafts.ts'
 import { SiteDraft } from '../edit/draft.ts'
 import { editSite } from '../edit/edit.ts'
 import { previousOf } from '../edit/previous.ts'
@@ -84,6 +84,7 @@ export class MoveSequence {
   /** @returns the first fault */
   async play(steps: number): Promise<string | undefined> {
     await this.#apply(this.#setting.pick([this.#inRoutes, this.#asEntries]).call(this))
+    for (const { host } of this.#sites) await this.#apply(converted(this.#document, host, store))
     for (let step = 0; ; step++) {
       for (const site of this.#sites) {
         const fault = (await this.#judgeSessions(site)) ?? (await this.#judgeGuards(site))
@@ -280,6 +281,9 @@ export class MoveSequence {
     const owner = this.#setting.pick(this.#sites.filter((other) => other !== site))
     const { name, service } = owner
     const rules = [{ path: `/${name}`, servers: textsOf(service.stable), replacePrefix: '/' }]
+    // Guards are not copied, so the operator adds this one.
+    const guard = { path: `/${name}${owner.adminPath}`, allow: [office] }
+    if (!(await this.#change(site, guard, (draft) => setAccess(draft, guard)))) return
     if (await this.#edit(site, { rules })) site.mounts.add(owner)
   }
 
@@ -321,7 +325,7 @@ export class MoveSequence {
       for (const { path, reply } of visits) {
         const owner = this.#sites.find(({ name }) => path.startsWith(`/${name}/`))
         const isAllowed = (owner?.allowed ?? allowed).includes(address)
-        // A mount has a copy of the guard, which a client that is allowed later is not in.
+        // A mount has a guard of its own, which a client that is allowed later is not in.
         if (owner !== undefined && isAllowed && address !== office) continue
         if (reply.slice(0, 3) !== (isAllowed ? '200' : '403')) return `${address} got ${reply} for ${path}`
       }

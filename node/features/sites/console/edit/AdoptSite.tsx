@@ -9,10 +9,13 @@ import type { AdoptionPreview } from '../../api-schemas.ts'
 import { sitePath } from '../data/queries.ts'
 import { ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
 
-export function AdoptSite({ isInRoutes, ...props }: SiteProps & { readonly isInRoutes: boolean }) {
+export function AdoptSite(props: SiteProps) {
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const [isOpen, setOpen] = useState(false)
-  const { adoptable } = props.settings
+  const {
+    isInRoutes,
+    settings: { adoptable },
+  } = props
   return (
     <>
       {(isInRoutes || adoptable > 0) && (

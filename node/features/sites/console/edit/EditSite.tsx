@@ -12,7 +12,7 @@ import { useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { UploadCertificate } from '../../../../../webui/src/pages/certificates/UploadCertificate.tsx'
 import type { EditPreview } from '../../api-schemas.ts'
 import { sitePath } from '../data/queries.ts'
-import { BypassField, ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
+import { ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
 import { editBodyOf, type EditValues, valuesOf } from './edit-form.ts'
 import { moveBodyOf, MoveFields, noMove } from './MoveFields.tsx'
 
@@ -29,14 +29,14 @@ export function EditSite(props: SiteProps) {
   )
 }
 
-function EditDialog({ host, settings, close }: DialogProps) {
+function EditDialog({ host, settings, isInRoutes, close }: DialogProps) {
   const { t } = useTranslation('sites')
   const [, navigate] = useLocation()
   // The lists replace those that the user saw, so a later change by someone else must conflict.
   const [{ old, seen }] = useState(() => ({ old: valuesOf(settings), seen: settings }))
   const [move, setMove] = useState(() => noMove(settings))
   const [values, setValues] = useState(old)
-  const set = (fields: Partial<EditValues>): void => setValues((now) => ({ ...now, bypass: [], ...fields }))
+  const set = (fields: Partial<EditValues>): void => setValues((now) => ({ ...now, ...fields }))
   const [path, body] = [sitePath(host), { ...editBodyOf(old, values), ...moveBodyOf(seen, move) }]
   const change = useChange(
     { method: 'PATCH', path, body, baseRevision: seen.revision, query: { comment: t('edit.editTitle', { host }) } },
@@ -49,19 +49,29 @@ function EditDialog({ host, settings, close }: DialogProps) {
   const isWrong = (pointer: string): boolean => change.problems.some(({ field }) => field.startsWith(pointer))
   return (
     <ChangeDialog title={t('edit.editTitle', { host })} label={t('edit.apply')} change={change} close={close}>
-      <LiteralInput
-        label={t('publish.hosts')}
-        description={t('publish.hostsHint')}
-        value={values.hosts}
-        error={isWrong('/hosts')}
-        onChange={(hosts) => set({ hosts })}
-        autoCapitalize="none"
-        data-autofocus
-        data-testid="site-hosts"
+      {!isInRoutes && (
+        <LiteralInput
+          label={t('publish.hosts')}
+          description={t('publish.hostsHint')}
+          value={values.hosts}
+          error={isWrong('/hosts')}
+          onChange={(hosts) => set({ hosts })}
+          autoCapitalize="none"
+          data-autofocus
+          data-testid="site-hosts"
+        />
+      )}
+      <MoveFields
+        host={host}
+        isInRoutes={isInRoutes}
+        settings={seen}
+        problems={change.problems}
+        value={move}
+        onChange={setMove}
       />
-      <MoveFields host={host} settings={seen} problems={change.problems} value={move} onChange={setMove} />
-      {settings.tls && <CertificateField value={values.certificate} onChange={(certificate) => set({ certificate })} />}
-      <BypassField problems={change.problems} value={values.bypass} onChange={(bypass) => set({ bypass })} />
+      {settings.tls && !isInRoutes && (
+        <CertificateField value={values.certificate} onChange={(certificate) => set({ certificate })} />
+      )}
     </ChangeDialog>
   )
 }

@@ -43,7 +43,7 @@ export function moveBodyOf(settings: SiteSettings, move: Move): EditBody {
 export function MoveFields(
   props: SiteProps & { readonly problems: Problems; readonly value: Move; readonly onChange: (move: Move) => void },
 ) {
-  const { host, settings, problems, value, onChange } = props
+  const { host, settings, isInRoutes, problems, value, onChange } = props
   const { t } = useTranslation('sites')
   const longChoices = useLongChoices()
   const all = useEditing().current?.document.pools ?? []
@@ -78,7 +78,7 @@ export function MoveFields(
           <PanelButton
             onClick={() =>
               setTarget(
-                previous.pool === undefined
+                previous.pool === undefined || isInRoutes
                   ? { pool: null, servers: previous.servers.join(' ') }
                   : { pool: previous.pool },
               )
@@ -91,7 +91,7 @@ export function MoveFields(
           </PanelButton>
         </Group>
       )}
-      {settings.pool !== null && pools.length > 0 && (
+      {!isInRoutes && settings.pool !== null && pools.length > 0 && (
         <Select
           {...longChoices(pools.length)}
           label={t('edit.movePool')}

@@ -23,6 +23,8 @@ import { revisionOf } from '../../../../../webui/src/draft/model/revisions.ts'
 export interface SiteProps {
   readonly host: string
   readonly settings: SiteSettings
+  /** It consists of routes. Until it is adopted, only its policy, maintenance and servers can change. */
+  readonly isInRoutes: boolean
 }
 
 export type DialogProps = SiteProps & { readonly close: () => void }

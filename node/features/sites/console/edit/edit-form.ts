@@ -6,14 +6,9 @@ export interface EditValues {
   readonly hosts: string
   /** `keep`, `stored=NAME` or `acme=ACCOUNT`. */
   readonly certificate: string
-  readonly bypass: readonly string[]
 }
 
-export const valuesOf = ({ hosts }: SiteSettings): EditValues => ({
-  hosts: hosts.join(' '),
-  certificate: 'keep',
-  bypass: [],
-})
+export const valuesOf = ({ hosts }: SiteSettings): EditValues => ({ hosts: hosts.join(' '), certificate: 'keep' })
 
 /** @param choice as in `EditValues` */
 export function certificateOf(choice: string): Pick<EditBody, 'certificate' | 'acme'> {
@@ -22,6 +17,6 @@ export function certificateOf(choice: string): Pick<EditBody, 'certificate' | 'a
 }
 
 /** Has only what the user has changed. */
-export function editBodyOf(old: EditValues, { hosts, certificate, bypass }: EditValues): EditBody {
-  return { ...(hosts !== old.hosts && { hosts: wordsIn(hosts) }), ...certificateOf(certificate), bypass: [...bypass] }
+export function editBodyOf(old: EditValues, { hosts, certificate }: EditValues): EditBody {
+  return { ...(hosts !== old.hosts && { hosts: wordsIn(hosts) }), ...certificateOf(certificate) }
 }

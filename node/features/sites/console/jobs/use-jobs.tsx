@@ -35,8 +35,7 @@ export function useJobs(site: SiteProps | undefined): { readonly jobs: Setting[]
       turnOff: off(t('health'), { healthPath: '' }),
     },
   ]
-  const jobs: Setting[] = [
-    ...(pool !== null || shares.length > 0 ? ofPools : []),
+  const ofRouting: Setting[] = [
     {
       id: 'job-https',
       title: t('https'),
@@ -67,5 +66,7 @@ export function useJobs(site: SiteProps | undefined): { readonly jobs: Setting[]
     })),
     { id: 'job-domain', title: t('domain'), open: show(<DomainJob {...props} />) },
   ]
+  const readOnly = ofRouting.flatMap(({ id, title, summary }) => (summary === undefined ? [] : { id, title, summary }))
+  const jobs = [...(pool !== null || shares.length > 0 ? ofPools : []), ...(site.isInRoutes ? readOnly : ofRouting)]
   return { jobs, dialog }
 }

@@ -70,7 +70,7 @@ export function PathDialog(props: PathsProps & { readonly row?: SitePath | undef
     const own = props.row ?? { path: '' }
     return { site: props.site, row: own, old: valuesOf(own) }
   })
-  const hasTargets = props.settings !== undefined
+  const hasTargets = props.settings?.isEntry === true
   const [values, setValues] = useState(old)
   const [edited, setEdited] = useState(row)
   const [paused] = useDebouncedValue(values, pauseMs)

@@ -89,7 +89,7 @@ export function SitePaths(props: PathsProps) {
         {row.path !== '' && (
           <RemoveButton
             label={title}
-            onClick={() => setRemoval({ title, ...removalOf(site, row, settings !== undefined) })}
+            onClick={() => setRemoval({ title, ...removalOf(site, row, settings?.isEntry === true) })}
           />
         )}
       </Group>

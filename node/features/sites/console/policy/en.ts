@@ -88,7 +88,8 @@ export const policy = {
   unroutedNote: 'For wildcards and names that no route lists.',
   adopt: 'Adopt',
   adoptable: 'Guards that are still on routes: {{guards}}. A new route or address would not have them.',
-  inRoutes: 'This site lives in routes of listeners. Adopt it to make it one entry that this page edits.',
+  inRoutes:
+    'This site consists of routes. Adopt it to change its names, paths, addresses or certificate, or to remove it.',
   adoptTitle: 'Adopt {{host}}',
   adoptNote:
     'Turns the site’s routes into one entry, and moves their guards into it. Visitors keep their servers, and no client gains access.',

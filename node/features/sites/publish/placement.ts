@@ -1,4 +1,4 @@
-/** What new names of a site mean for the routes that a listener has for them now. Pure. */
+/** What the names of a new site mean for the routes that a listener has for them now. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import { inheritedFields } from '../../../config/inheritance/fields.ts'
 import { clearedBy, settingOf } from '../../../config/inheritance/inherit.ts'
@@ -8,10 +8,10 @@ import type { Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { setsHost } from '../../../config/schema/rule-parts.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
-import { coveredHosts, isCatchAll, isUpgrade, listsAny, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { coveredHosts, isCatchAll, isUpgrade, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { rulesFor } from '../../../config/sites/rule-effects.ts'
 import { guardsOf, isGuard, refusesByRule } from '../../../config/values/guards.ts'
-import type { SiteDraft } from './draft.ts'
+import type { SiteDraft } from '../edit/draft.ts'
 import { siteMessages } from '../messages/en.ts'
 
 /** The usual responses to an unknown host. */
@@ -20,43 +20,29 @@ const maxNames = 10
 
 /**
  * Warns of the routes and rules that stay in front, and asks for a confirmation of each guard that the names would skip.
- * @param model a name that the site has already; what it skips needs no confirmation. Left out: the site is new.
+ * No effect reports that, because the new site has other servers than the guard protects.
  * @returns the guards of the route that serves the names now, which a new site gets too
  */
-export function* checkPlacement(
-  draft: SiteDraft,
-  listener: Listener,
-  hosts: readonly string[],
-  model?: string,
-): Steps<Partial<Route>> {
+export function* checkPlacement(draft: SiteDraft, listener: Listener, hosts: readonly string[]): Steps<Partial<Route>> {
   const { out } = draft
   const [earlier, overtaken, guards] = [new Set<Route>(), new Set<Route>(), {}]
   const clear = new Set<string>()
   for (const host of hosts) {
     yield
     const routes = reachedRoutes(listener, host)
-    const taker = routes.find((route) => listsAny(route, [host]))
-    if (taker !== undefined)
-      return out.refuse('/hosts', siteMessages.hostTaken({ host, route: taker.name, listener: listener.name })) ?? {}
     const at = routes.findIndex(
       (route) => yieldsToSites(route, host) || !draft.stored.listeners.some((one) => one.routes.includes(route)),
     )
     const front = at < 0 ? routes : routes.slice(0, at)
     for (const route of front) earlier.add(route)
     for (const route of routes.slice(front.length).filter(isCatchAll)) {
-      if (model !== undefined && coveredHosts(route, [model]).length > 0) continue
       overtaken.add(route)
       const own = Object.fromEntries(
         Object.keys(guardsOf(route)).map((name) => [name, guardForSite(name, route, listener)]),
       )
       const isDefaultServer = route.hosts.length > 0 && route.match?.hostRegex === '.*'
       if (isDefaultServer) continue
-      if (
-        refusesByRule(route) ||
-        denies(route, front.some(isServing)) ||
-        (model !== undefined && Object.keys(own).length > 0)
-      )
-        draft.skipGuard(route.name, listener.name)
+      if (refusesByRule(route) || denies(route, front.some(isServing))) draft.skipGuard(route.name, listener.name)
       else if (Object.keys(own).length > 0) {
         out.warnings.push(
           siteMessages.copiesGuards({ route: route.name, fields: Object.keys(Object.assign(guards, own)) }),

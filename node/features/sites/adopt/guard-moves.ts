@@ -12,13 +12,13 @@ import { hasConditions, isUnconditional, matchesAllPaths, namesOf } from '../../
 import { isBelow, overlaps, patternStartsOf, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled, refusesByRule, siteGuardNames } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
-import { namesBelow, ownEntries, pathIn, pathKey } from './entries.ts'
-import { refusalOf } from './refusals.ts'
+import { namesBelow, ownEntries, pathIn, pathKey } from '../edit/entries.ts'
+import { refusalOf } from '../edit/refusals.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type Fold, Folds } from './folds.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
-import { copiedSite } from './stored-copies.ts'
-import type { SiteDraft } from './draft.ts'
+import { copiedSite } from '../edit/stored-copies.ts'
+import type { SiteDraft } from '../edit/draft.ts'
 import type { Revision } from '../../../config/revision/revision.ts'
 
 type Guard = (typeof siteGuardNames)[number]
