@@ -12,6 +12,12 @@ export const siteRuleMessages = defineMessages('siteRule', {
     '{{host}} is in maintenance, so its site cannot be split or joined with another until `haechi site maintenance {{host}} off`',
   hostTaken: 'site {{site}} already has the host {{host}}; merge the two sites, or give them different `listeners`',
   pathTwice: 'matches the same requests as {{path}}; merge the two entries',
+  pathsDifferInSecret:
+    'differs from {{path}} only in a credential, which cannot identify a path; list both values in one `regex`, or use `routes`',
+  conditionalRefusal:
+    'a request can match another path first, and skip the rule that refuses it; move these conditions into the rule, or use `deny`',
+  refusalAfterStop:
+    'a rule of the site or of a shorter path stops the list before these refusals; remove its `stop`, or move the refusals before it',
   pathWildcard: 'paths are prefixes and "*" is not a wildcard: "/admin" also matches "/admin/users"',
   pathEmptySegment: 'has an empty segment; write a single "/"',
   liftsNothing:

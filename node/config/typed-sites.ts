@@ -57,14 +57,16 @@ function withShortServers(owner: Fields, scheme: Server['scheme']): Fields {
 
 /** A site without its defaults, as people write it. `validateInput` reads it as the same site. */
 export function shortSite(site: Fields): Fields {
-  const short = (owner: Fields, settings = owner): Fields =>
-    withShortServers(owner, hasTls(settings) ? 'https' : 'http')
-  const { paths, canary, listen } = site as { paths?: Fields[]; canary?: Fields; listen?: Fields[] }
+  const short = (owner: Fields): Fields => {
+    const { canary } = owner as { canary?: Fields }
+    const scheme = hasTls(owner) ? 'https' : 'http'
+    return { ...withShortServers(owner, scheme), ...(canary && { canary: withShortServers(canary, scheme) }) }
+  }
+  const { paths, listen } = site as { paths?: Fields[]; listen?: Fields[] }
   const isPlace = (item: Fields): boolean => Object.keys(item).length === 1 && !('listener' in item)
   return {
     ...short(site),
     ...(listen && { listen: listen.map((item) => (isPlace(item) && (item['vip'] ?? item['address'])) || item) }),
-    ...(canary && { canary: short(canary, site) }),
-    ...(paths && { paths: paths.map((path) => short(path)) }),
+    ...(paths && { paths: paths.map(short) }),
   }
 }

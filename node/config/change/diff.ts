@@ -8,6 +8,7 @@ import type { Message } from '../../../messages/message.ts'
 import { partText } from '../schema/canonical.ts'
 import { pointerToken } from '../schema/complete.ts'
 import { type Fields, isFields } from '../values/fields.ts'
+import { pathKey, type PathSelector } from '../values/site-path.ts'
 import { same } from '../values/same.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { shortServer, summaryOf, withoutCommonEnds } from './summary.ts'
@@ -175,9 +176,11 @@ function compareFields(
 
 const isServerList = (path: readonly string[], key: string): boolean => path[0] === 'sites' && key === 'servers'
 
-/** A site's paths are matched by `path`. The name is not enumerable, so it stays out of the values of a change. */
+/** A site's paths are matched by their identity. The name is not enumerable, so it stays out of the values of a change. */
 const namedPaths = (paths: unknown = []): Named[] =>
-  (paths as Fields[]).map((one) => Object.defineProperty({ ...one }, 'name', { value: one['path'] }) as Named)
+  (paths as (Fields & PathSelector)[]).map(
+    (one) => Object.defineProperty<Fields>({ ...one }, 'name', { value: pathKey(one) }) as Named,
+  )
 
 /** A map can have megabytes, so its change has only the range of entries that differs, or their number. */
 function addEntries(old: Fields[], now: Fields[], path: readonly string[], who: readonly Part[], found: Changes): void {

@@ -4,6 +4,7 @@
  */
 import { isNamedList, sameValue, type Named } from '../values/compare.ts'
 import { isFields, without, type Fields } from '../values/fields.ts'
+import { pathKey, type PathSelector } from '../values/site-path.ts'
 
 export type Side = 'mine' | 'theirs'
 
@@ -53,7 +54,7 @@ function merge(path: string, base: unknown, mine: unknown, theirs: unknown, run:
     return mergeLists(path, base ?? [], mine, theirs, run)
   }
   if (/^sites\/[^/]+\/paths$/.test(path) && Array.isArray(mine) && Array.isArray(theirs)) {
-    const named = (list: unknown = []) => (list as Fields[]).map((one) => ({ ...one, name: String(one['path']) }))
+    const named = (list: unknown = []) => (list as PathSelector[]).map((one) => ({ ...one, name: pathKey(one) }))
     return (mergeLists(path, named(base), named(mine), named(theirs), run) as Fields[]).map((one) =>
       without(one, 'name'),
     )

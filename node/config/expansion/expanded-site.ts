@@ -12,10 +12,11 @@ import { guardsOf } from '../values/guards.ts'
 import { same } from '../values/same.ts'
 import { completed } from './complete.ts'
 import { homesKey, type Fault, type Home } from './homes.ts'
-import { modelPoolOf, ownPoolsOf, withoutServers, poolNameOf } from './own-pools.ts'
+import { modelPoolOf, ownPoolsOf, poolNameOf, serverOwnersOf, withoutServers } from './own-pools.ts'
+import type { SiteRoute } from './path-routes.ts'
 import { displacedRoute, positionOf, rankOf, type Block } from './route-positions.ts'
 import { routingFieldNames, shapes } from './shapes.ts'
-import { inboundRedirect, routesOn, type SiteRoute } from './site-routes.ts'
+import { inboundRedirect, routesOn } from './site-routes.ts'
 import { defaultPorts, type Scheme } from '../values/server-url.ts'
 import { coveringRoutes } from '../sites/reach.ts'
 
@@ -50,8 +51,8 @@ export class ExpandedSite {
   readonly pins: readonly Pin[]
   /** For each derived object, the JSON pointer of its source within the entry. */
   readonly fields: WeakMap<object, string>
-  /** The pool of the document whose settings the canary has got. */
-  readonly #model: Pool | undefined
+  /** By name, the pools of the document whose settings its canaries have got. */
+  readonly #models: readonly (readonly [string, Pool | undefined])[]
   readonly #placed: Map<string, Placed>
   /** The objects of the previous version, which are used again if they are equal. */
   readonly #former: Map<string, object>
@@ -64,7 +65,7 @@ export class ExpandedSite {
     this.fields = alike?.fields ?? new WeakMap()
     this.#placed = new Map(alike && alike.#placed)
     this.#objects = new Map(alike && alike.#objects)
-    this.#model = modelOf(entry, declared)
+    this.#models = modelsOf(entry).map((name) => [name, declared(name)])
     this.homesKey = homesKey(entry)
     const paths = entry.paths?.map((path) => without(path, ...routingFieldNames))
     const policy = { ...without(entry, ...routingFieldNames), ...(paths && { paths }) }
@@ -88,7 +89,7 @@ export class ExpandedSite {
   }
 
   isCurrent(declared: (name: string) => Pool | undefined): boolean {
-    return this.#model === modelOf(this.entry, declared)
+    return this.#models.every(([name, pool]) => declared(name) === pool)
   }
 
   /** Whether another version has the same routes, certificates and listeners, wherever both are placed. */
@@ -156,8 +157,10 @@ export class ExpandedSite {
     routes: readonly SiteRoute[],
     faults: Fault[],
   ): Block[] {
-    const { [list]: hosts = [], defaultOn, redirect, canary } = this.entry
-    const fullCanary = canary?.percent === 100 ? poolNameOf(this.entry, canary) : undefined
+    const { [list]: hosts = [], defaultOn, redirect } = this.entry
+    const fullCanaries = serverOwnersOf(this.entry).flatMap(([owner]) =>
+      'percent' in owner && owner.percent === 100 ? (poolNameOf(this.entry, owner) ?? []) : [],
+    )
     const isComplete = routes.some(({ route }) => isCatchAll(route))
     const limit = positionOf(
       listener,
@@ -181,7 +184,7 @@ export class ExpandedSite {
         const match = isDefault && names.length > 0 && completed(shapes.match, { ...route.match, hostRegex: '.*' })
         const complete = completed<Route>(shapes.route, { ...route, hosts: names, ...(match && { match }) })
         if (addresses !== undefined) complete.localAddresses = addresses
-        if (route.pools?.some(({ pool }) => pool === fullCanary)) complete.keepsSessions = true
+        if (route.pools?.some(({ pool }) => fullCanaries.includes(pool))) complete.keepsSessions = true
         return this.#keep(`route ${listener.name} ${key} ${route.name}`, field, complete)
       })
     const overtaken = ({ before: names }: SiteRoute): Route | undefined =>
@@ -238,8 +241,11 @@ function withGuardsOf(source: Route, route: Route): Route {
 const differOnlyInServers = (a: SiteEntry, b: SiteEntry): boolean =>
   Object.isFrozen(a) === Object.isFrozen(b) && same(withoutServers(a), withoutServers(b))
 
-const modelOf = (site: SiteEntry, declared: (name: string) => Pool | undefined): Pool | undefined =>
-  site.canary?.servers === undefined || site.servers !== undefined ? undefined : declared(modelPoolOf(site) ?? '')
+/** The models of a site's canaries, other than the pools of `servers` beside them. */
+const modelsOf = (site: SiteEntry): string[] =>
+  [site, ...(site.paths ?? [])].flatMap((owner) =>
+    owner.canary?.servers === undefined || owner.servers !== undefined ? [] : (modelPoolOf(site, owner) ?? []),
+  )
 
 /** The pools of a site's target and of its paths. */
 export const poolsIn = (site: SiteEntry): string[] =>

@@ -9,6 +9,7 @@ import { isCatchAll, nameLike } from '../sites/route-hosts.ts'
 import { sameValue } from '../values/compare.ts'
 import { isFields, without, type Fields } from '../values/fields.ts'
 import { rewrittenHost } from '../values/predicted-request.ts'
+import { conditionTexts, isPlainPath } from '../values/site-path.ts'
 import { healthStatuses, webCheckTiming } from '../values/web-check.ts'
 import { completed } from './complete.ts'
 import { poolSettingNames, shapes } from './shapes.ts'
@@ -28,6 +29,7 @@ const siteNames: Readonly<Record<string, string>> = {
   members: 'servers',
   tls: 'serverTls',
   maintenance: 'poolMaintenance',
+  retries: 'poolRetries',
 }
 export const fieldInSite = (field: string): string => siteNames[field] ?? field
 const poolFields = Object.keys(shapes.pool).filter((field) => poolSettingNames.includes(fieldInSite(field)))
@@ -39,18 +41,58 @@ const passiveDefaults = { failures: 10, minimumClients: 3, maxEjected: 10, maxEj
 export const firstExactHost = ({ hosts }: Pick<SiteEntry, 'hosts'>): string | undefined =>
   hosts.find((host) => !host.startsWith('*.'))
 
+export const hasTarget = (owner: SiteEntry | EntryPath): boolean =>
+  (owner.servers ?? owner.pool ?? owner.pools ?? owner.poolMap ?? owner.redirect ?? owner.respond ?? owner.static) !==
+  undefined
+
+/** The site or path whose target gets the requests of `owner`, unless conditions or `routes` send them elsewhere. */
+export const targetOwnerOf = (site: SiteEntry, owner: SiteEntry | EntryPath): SiteEntry | EntryPath =>
+  'path' in owner && !hasTarget(owner) ? (shorterPaths(site, owner).findLast(hasTarget) ?? site) : owner
+
+/** The site, its paths and their canaries, each with its JSON pointer within the site. */
+export function serverOwnersOf(site: SiteEntry): (readonly [owner: ServerOwner, field: string])[] {
+  const owners = [[site, ''] as const, ...(site.paths ?? []).map((path, at) => [path, `/paths/${at}`] as const)]
+  return [...owners, ...owners.flatMap(([{ canary }, field]) => (canary ? [[canary, `${field}/canary`] as const] : []))]
+}
+
+/** The site or path that has a canary. */
+export const ownerOfCanary = (site: SiteEntry, canary: ServerOwner): SiteEntry | EntryPath =>
+  site.paths?.find((path) => path.canary === canary) ?? site
+
+/** Six characters. Names appear in logs and metrics, where the values of conditions do not belong. */
+function digestOf(text: string): string {
+  let hash = 0
+  for (const character of text) hash = (hash * 131 + character.codePointAt(0)!) % 36 ** 6
+  return hash.toString(36).padStart(6, '0')
+}
+
+/** What the route and the pool of a path are called: `shop-api`, `shop-api-exact` or `shop-api-post`. */
+export function nameOfPath(site: SiteEntry, path: EntryPath, text: string = path.path): string {
+  const name = nameLike(site.name + text.toLowerCase())
+  if (isPlainPath(path)) return name
+  const conditions = conditionTexts(path).join(' ')
+  const words = /^(methods=[A-Z,]{1,11})?$/.test(conditions)
+    ? conditions.slice('methods='.length)
+    : digestOf(conditions)
+  return nameLike(`${name.slice(0, 33)} ${path.exact ? 'exact' : ''} ${words.toLowerCase()}`)
+}
+
 /** The name that the pool of an owner's `servers` has without `poolName`. */
 export function usualPoolName(site: SiteEntry, owner: ServerOwner): string {
-  if ('path' in owner) return nameLike(site.name + owner.path.toLowerCase())
-  return 'percent' in owner ? nameLike(`${site.name.slice(0, 51)}-next`) : site.name
+  if ('path' in owner) return nameOfPath(site, owner)
+  if (!('percent' in owner)) return site.name
+  return nameLike(`${usualPoolName(site, ownerOfCanary(site, owner)).slice(0, 51)}-next`)
 }
 
 /** The pool of an owner's `servers`, or its `pool`. */
 export const poolNameOf = (site: SiteEntry, owner: ServerOwner): string | undefined =>
   owner.servers === undefined ? owner.pool : (owner.poolName ?? usualPoolName(site, owner))
 
-/** The pool whose settings the servers of a canary get. */
-export const modelPoolOf = (site: SiteEntry): string | undefined => poolNameOf(site, site) ?? site.pools?.[0]?.pool
+/** The pool whose settings the servers of an owner's canary get. */
+export function modelPoolOf(site: SiteEntry, owner: SiteEntry | EntryPath = site): string | undefined {
+  const target = targetOwnerOf(site, owner)
+  return poolNameOf(site, target) ?? target.pools?.[0]?.pool
+}
 
 /** The settings of the pool of a site or path, with those that a path inherits. */
 function settingsOf(site: SiteEntry, owner: SiteEntry | EntryPath): Fields {
@@ -65,7 +107,7 @@ function settingsOf(site: SiteEntry, owner: SiteEntry | EntryPath): Fields {
 }
 
 const levelsAbove = (site: SiteEntry, owner: SiteEntry | EntryPath): Chain =>
-  'path' in owner ? [site, ...shorterPaths(site, owner.path)] : []
+  'path' in owner ? [site, ...shorterPaths(site, owner)] : []
 
 /** The rewrite of the requests that reach an owner's `servers`. A route for all requests replaces the site's own. */
 function rewriteOf(owner: SiteEntry | EntryPath): SiteEntry['rewrite'] {
@@ -104,8 +146,15 @@ function poolOf(site: SiteEntry, owner: SiteEntry | EntryPath): Pool {
   })
 }
 
-export const canaryModelOf = (site: SiteEntry, declared: (name: string) => Pool | undefined): Pool =>
-  (site.servers === undefined && declared(modelPoolOf(site) ?? '')) || poolOf(site, site)
+export function canaryModelOf(
+  site: SiteEntry,
+  canary: ServerOwner,
+  declared: (name: string) => Pool | undefined,
+): Pool {
+  const name = modelPoolOf(site, ownerOfCanary(site, canary))
+  const own = [site, ...(site.paths ?? [])].find((owner) => owner.servers && poolNameOf(site, owner) === name)
+  return (own === undefined && declared(name ?? '')) || poolOf(site, own ?? site)
+}
 
 /** A canary without available servers shows the page of the site's pool, but does not follow that pool into maintenance. */
 export const canaryPageOf = ({ maintenance }: Pool): Pool['maintenance'] =>
@@ -113,18 +162,15 @@ export const canaryPageOf = ({ maintenance }: Pool): Pool['maintenance'] =>
 
 /** @param declared finds a pool of the document */
 export function ownPoolsOf(site: SiteEntry, declared: (name: string) => Pool | undefined): OwnPool[] {
-  const owners = [[site, ''] as const, ...(site.paths ?? []).map((path, at) => [path, `/paths/${at}`] as const)]
-  const pools: OwnPool[] = owners
-    .filter(([owner]) => owner.servers !== undefined)
-    .map(([owner, field]) => ({ owner, field, pool: poolOf(site, owner) }))
-  const { canary } = site
-  if (canary?.servers === undefined) return pools
-  const model = canaryModelOf(site, declared)
-  const settings = without(model, 'description', 'discover', 'xds', 'managedBy', 'trackPool')
-  const maintenance = canary.poolMaintenance ?? canaryPageOf(model)
-  const own = { name: poolNameOf(site, canary), members: canary.servers, maintenance }
-  const pool = completed<Pool>(shapes.pool, { ...settings, ...own })
-  return [...pools, { owner: canary, field: '/canary', pool }]
+  return serverOwnersOf(site).flatMap(([owner, field]): OwnPool | [] => {
+    if (owner.servers === undefined) return []
+    if (!('percent' in owner)) return { owner, field, pool: poolOf(site, owner) }
+    const model = canaryModelOf(site, owner, declared)
+    const settings = without(model, 'description', 'discover', 'xds', 'managedBy', 'trackPool')
+    const maintenance = owner.poolMaintenance ?? canaryPageOf(model)
+    const own = { name: poolNameOf(site, owner), members: owner.servers, maintenance }
+    return { owner, field, pool: completed<Pool>(shapes.pool, { ...settings, ...own }) }
+  })
 }
 
 /** An owner without its servers, its pools and their settings. */
@@ -136,10 +182,12 @@ export const withoutTarget = <Owner extends ServerOwner>(owner: Owner): Owner =>
 
 /** A site in which each list of `servers` is empty. */
 export function withoutServers(site: SiteEntry): SiteEntry {
-  const emptied = <Owner extends ServerOwner>(owner: Owner): Owner =>
-    owner.servers ? { ...owner, servers: [] } : owner
-  const { paths, canary } = site
-  return { ...emptied(site), ...(paths && { paths: paths.map(emptied) }), ...(canary && { canary: emptied(canary) }) }
+  const emptied = <Owner extends ServerOwner>(owner: Owner): Owner => ({
+    ...owner,
+    ...(owner.servers && { servers: [] }),
+    ...('canary' in owner && owner.canary && { canary: emptied(owner.canary) }),
+  })
+  return { ...emptied(site), ...(site.paths && { paths: site.paths.map(emptied) }) }
 }
 
 /** A check's defaults depend on these, so they are chosen first. */

@@ -6,9 +6,10 @@ import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, ExpandedDocument, Listener, Pool, Problem, Route } from '../schema/document.ts'
 import type { EntryRoute } from '../schema/site-routing.ts'
-import type { SiteEntry, SitePolicy } from '../schema/site.ts'
+import type { EntryPath, SiteEntry, SitePolicy } from '../schema/site.ts'
 import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
+import { pathKey } from '../values/site-path.ts'
 import { asDeclared, type Expansion } from './expand.ts'
 import { originOf, sitesOn, type Origin } from './origins.ts'
 import { canaryModelOf, canaryPageOf, ownPoolsOf, withOwnPool, withoutTarget } from './own-pools.ts'
@@ -40,7 +41,7 @@ export function withSitePool(
   const own = ownPoolsOf(site, find)
   const { owner, pool: old } = own.find((one) => one.pool.name === pool.name)!
   const { members: servers, maintenance } = pool
-  const isInherited = 'percent' in owner && sameValue(maintenance, canaryPageOf(canaryModelOf(site, find)))
+  const isInherited = 'percent' in owner && sameValue(maintenance, canaryPageOf(canaryModelOf(site, owner, find)))
   const poolMaintenance = isInherited ? undefined : maintenance
   const hasSameSettings = sameValue(without(old, 'members', 'maintenance'), without(pool, 'members', 'maintenance'))
   const fitted = isDeclared
@@ -52,9 +53,15 @@ export function withSitePool(
         : withOwnPool(site, owner, pool)
   const next = fitted ?? { ...withoutTarget(owner), pool: pool.name }
   const declared = fitted === undefined ? [pool] : []
-  if ('percent' in next) return { site: { ...site, canary: next }, declared }
-  if ('path' in next)
-    return { site: { ...site, paths: site.paths!.map((one) => (one === owner ? next : one)) }, declared }
+  if ('percent' in next) {
+    if (owner === site.canary) return { site: { ...site, canary: next }, declared }
+    const paths = site.paths!.map((one) => (one.canary === owner ? { ...one, canary: next } : one))
+    return { site: { ...site, paths }, declared }
+  }
+  if ('path' in next) {
+    const paths = site.paths!.map((one) => (one === owner ? { ...next, ...(one.split && { split: one.split }) } : one))
+    return { site: { ...site, paths }, declared }
+  }
   if (fitted !== undefined) return { site: { ...next, ...(site.split && { split: site.split }) }, declared }
   // The paths keep the settings that the site no longer has.
   let result: SiteEntry = { ...next, ...(site.split && { split: site.split }) }
@@ -71,12 +78,15 @@ const routingOf = (owner: object | undefined): Fields =>
 
 /** An entry with another policy. A path that the policy lacks stays if it has a target. */
 export function withPolicy(entry: SiteEntry, policy: SitePolicy): SiteEntry {
-  const old = new Map(entry.paths?.map((path) => [path.path, routingOf(path)]))
-  const kept = (policy.paths ?? []).map((path) => ({ ...path, ...old.get(path.path) }))
-  const routed = [...old].filter(
-    ([path, routing]) => Object.keys(routing).length > 0 && !kept.some((one) => one.path === path),
-  )
-  const paths = [...kept, ...routed.map(([path, routing]) => ({ path, ...routing }))]
+  const old = new Map(entry.paths?.map((path) => [pathKey(path), path]))
+  const paths: EntryPath[] = (policy.paths ?? []).map((path) => ({ ...path, ...routingOf(old.get(pathKey(path))) }))
+  const kept = new Set(paths.map(pathKey))
+  // The order of paths with conditions matters, so each keeps its place.
+  for (const [at, [key, given]] of [...old].entries()) {
+    const [{ path, exact, match }, routing] = [given, routingOf(given)]
+    if (!kept.has(key) && Object.keys(routing).length > 0)
+      paths.splice(match ? at : paths.length, 0, { path, ...(exact && { exact }), ...(match && { match }), ...routing })
+  }
   return { ...without(policy, 'paths'), ...routingOf(entry), ...(paths.length > 0 && { paths }) }
 }
 

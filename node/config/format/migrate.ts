@@ -3,6 +3,7 @@
  * of the code knows only that form. Stored texts and their hashes never change. Pure.
  */
 import { isFields, without, type Fields } from '../values/fields.ts'
+import { withPoolRetries, withRetriesNumbers } from './pool-retries.ts'
 import { keepingEffect, withoutClear } from './replaced-groups.ts'
 
 /** A step gets unvalidated input, which it must not change. It returns what needs no change as the same objects. */
@@ -19,7 +20,10 @@ interface Step {
 }
 
 /** Oldest first. Loading puts keys in order and fills in defaults, so those need no `up`. */
-const steps: readonly Step[] = [{ up: keepingEffect, down: withoutClear, meaningLevel: 12 }]
+const steps: readonly Step[] = [
+  { up: withPoolRetries, down: withRetriesNumbers },
+  { up: keepingEffect, down: withoutClear, meaningLevel: 12 },
+]
 
 /** A key of stored texts and backups, but of no loaded document. */
 const formatKey = 'format'

@@ -9,6 +9,7 @@ import { withoutDefaults, type Tolerance } from '../inheritance/write.ts'
 import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
 import { isEnabled } from '../values/guards.ts'
+import { withRetriesNumbers } from './pool-retries.ts'
 import { isWafTolerated, withSiteExclusions } from './replaced-waf.ts'
 
 function written(name: string, group: Fields): Fields {
@@ -30,7 +31,7 @@ export const withoutClear = (document: Fields): Fields =>
 
 /** The document as 0.8.0 holds it in memory. */
 export const withFilledDefaults = <Document extends Fields>(document: Document): Document =>
-  mapLevels(withoutClear(document), (level, kind) =>
+  mapLevels(withRetriesNumbers(withoutClear(document)), (level, kind) =>
     groupsOf(level, kind).reduce((owner, name) => ({ ...owner, [name]: inherit(name, [level]) }), level),
   ) as Document
 

@@ -4,8 +4,8 @@
  */
 import { guardFields } from '../values/guard-fields.ts'
 import { narrowerRouteHost, routeHostsCovering } from '../values/host-patterns.ts'
-import { canonicalPath } from '../values/path.ts'
 import { perPart } from '../values/per-part.ts'
+import { coversUrls, hasPathConditions, leastSpecificFirst, type PathSelector } from '../values/site-path.ts'
 import { inheritedFields } from './fields.ts'
 import { concerns, type Level } from './inherit.ts'
 
@@ -23,8 +23,7 @@ export interface ListenerLevel {
   readonly routes?: readonly RouteLevel[]
 }
 
-export interface PathLevel {
-  readonly path: string
+export interface PathLevel extends PathSelector {
   readonly except?: readonly string[]
 }
 
@@ -43,22 +42,17 @@ export interface LevelsOfDocument {
 /** The levels above another one, the outermost first. */
 export type Chain = readonly Level[]
 
-const startOf = (path: string): string => canonicalPath(path).replace(/\/?$/, '/')
-
-/** The paths of a site that match every request for `path`, the shortest first. */
+/** The paths of a site that match every request for the URLs of `path`, the least specific first. */
 export const coveringPaths = <Path extends PathLevel>(
   site: { readonly paths?: readonly Path[] },
-  path: string,
-): Path[] =>
-  (site.paths ?? [])
-    .filter((one) => startOf(path).startsWith(startOf(one.path)))
-    .sort((a, b) => startOf(a.path).length - startOf(b.path).length)
+  path: PathSelector,
+): Path[] => leastSpecificFirst(site.paths?.filter((one) => !hasPathConditions(one) && coversUrls(one, path)))
 
-/** The same without the path itself. */
+/** The same without the path itself: those from which it inherits. */
 export const shorterPaths = <Path extends PathLevel>(
   site: { readonly paths?: readonly Path[] },
-  path: string,
-): Path[] => coveringPaths(site, path).filter((one) => startOf(one.path) !== startOf(path))
+  path: PathSelector,
+): Path[] => coveringPaths(site, path).filter((one) => hasPathConditions(path) || !coversUrls(path, one))
 
 /** Stands for every host. */
 const anyHost = '*'
@@ -145,7 +139,7 @@ export class Levels {
   }
 
   abovePath(site: SiteLevel, path: PathLevel): Chain[] {
-    const own = [site, ...shorterPaths(site, path.path)]
+    const own = [site, ...shorterPaths(site, path)]
     // A path's `except` lifts the guard of its site and of the shorter paths.
     const lifted = own.slice(
       0,
@@ -153,7 +147,7 @@ export class Levels {
     )
     const chains = this.#ways(site).flatMap(({ listener, host, sites }) => {
       const ofListener = (listener && this.#routes.get(listener)?.overlapping(host)) ?? []
-      const paths = sites.flatMap((one) => (one === site ? own.slice(1) : coveringPaths(one, path.path)))
+      const paths = sites.flatMap((one) => (one === site ? own.slice(1) : coveringPaths(one, path)))
       return [undefined, ...ofListener, ...(site.routes ?? [])].map((route) => [listener, ...sites, route, ...paths])
     })
     return this.#distinct(chains.map((chain) => chain.filter((level) => !lifted.some((one) => one === level))))

@@ -36,8 +36,7 @@ type Change = <Owner extends Level>(level: Owner) => Owner
 const namesBy = (...by: string[]): string[] =>
   Object.keys(inheritedFields).filter((name) => by.includes(inheritedFields[name]!.by!))
 
-/** The timeouts of a path have always been merged with those above. */
-const poolSettings = namesBy('paths').filter((name) => name !== 'rewrite' && name !== 'timeouts')
+const poolSettings = namesBy('pools')
 const filters: Readonly<Record<Kind, readonly string[]>> = {
   route: namesBy('all', 'routes'),
   site: namesBy('all'),
@@ -187,15 +186,15 @@ function rewritesAbove(site: SiteLevel, path: PathLevel): Chain[] {
   const hasTarget = ['servers', 'pool', 'pools'].some((field) => field in path)
   const routes = (site.routes ?? []).filter(({ paths = [] }: { readonly paths?: readonly string[] }) => {
     const prefixes = { paths: paths.map((one) => ({ path: one })) }
-    return paths.length === 0 || coveringPaths(prefixes, path.path).length > 0
+    return paths.length === 0 || coveringPaths(prefixes, path).length > 0
   })
-  const owners = hasTarget && path.path !== '/' ? routes : [site, ...routes, ...shorterPaths(site, path.path)]
+  const owners = hasTarget && path.path !== '/' ? routes : [site, ...routes, ...shorterPaths(site, path)]
   return owners.flatMap((owner) => ('rewrite' in owner ? [[{ rewrite: owner.rewrite }]] : []))
 }
 
 /** The servers of a path had each setting from the path, or else from the site, but never from a shorter path. */
 function withOwnPoolSettings(site: SiteLevel, path: PathLevel, tolerance: Tolerance | undefined): PathLevel {
-  const chain = [site, ...shorterPaths(site, path.path)]
+  const chain = [site, ...shorterPaths(site, path)]
   return poolSettings
     .filter((name) => chain.some((level) => name in level && (level !== site || name in path)))
     .reduce(

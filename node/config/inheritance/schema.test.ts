@@ -1,13 +1,13 @@
 /** The rule of inheritance, for every field and every section that the schema has. */
 import test from 'ava'
 import { mergeParts } from '../change/merge.ts'
-import { ownPoolsOf } from '../expansion/own-pools.ts'
+import { fieldInSite, ownPoolsOf } from '../expansion/own-pools.ts'
 import { routesOn } from '../expansion/site-routes.ts'
 import { resolveFilter } from '../filters/resolve.ts'
 import { annotationsOf } from '../schema/base/parts.ts'
 import { compile, ProblemList } from '../schema/complete.ts'
 import { ConfigurationDocument, durationLimits } from '../schema/document.ts'
-import { inheritedTargetFields } from '../schema/site-routing.ts'
+import { inheritedPoolSettings, inheritedRouteSettings } from '../schema/site-routing.ts'
 import { layersOf } from '../sites/policy.ts'
 import { sameValue } from '../values/compare.ts'
 import { formatDuration } from '../values/duration.ts'
@@ -104,7 +104,7 @@ const groups = [
       levels: annotationsOf(schema).inheritedBy === 'all' ? Object.keys(schemas) : ['listener', 'route'],
       effectOf: filterAt,
     })),
-  ...Object.entries(inheritedTargetFields)
+  ...Object.entries({ ...inheritedRouteSettings, ...inheritedPoolSettings })
     .filter(([, schema]) => schema.properties !== undefined)
     .map(([name, schema]) => ({ name, schema, levels: ['site', 'path', 'longerPath'], effectOf: targetAt })),
 ]
@@ -112,7 +112,7 @@ const groups = [
 const pairsOf = (list) => list.flatMap((one, at) => list.slice(at + 1).map((later) => [one, later]))
 
 /** Without it, the group is turned off, or the field is only a part of another kind of setting. */
-const baseOf = (name) => (name === 'persistence' ? { type: 'cookie' } : {})
+const baseOf = (name) => ({ persistence: { type: 'cookie' }, mirror: { pool: 'copy' } })[name] ?? {}
 
 for (const { name, schema, levels, effectOf } of groups) {
   const leaves = leavesOf(schema, []).filter((leaf) => annotationsOf(leaf.schema).inherited !== false)
@@ -165,11 +165,12 @@ for (const { name, schema, levels, effectOf } of groups) {
 }
 
 test('a longer path inherits every single setting of its pool from a shorter path', (t) => {
-  for (const [name, schema] of Object.entries(inheritedTargetFields).filter(([, one]) => !one.properties)) {
+  for (const [name, schema] of Object.entries(inheritedPoolSettings).filter(([, one]) => !one.properties)) {
     const [value] = samplesOf(schema, name)
     t.not(value, undefined, name)
     const { site, path, longerPath } = stored({ path: { servers: [], [name]: value }, longerPath: { servers: [] } })
-    t.deepEqual(ownPoolsOf({ ...site, paths: [path, longerPath] }, () => undefined).at(-1).pool[name], value, name)
+    const { pool } = ownPoolsOf({ ...site, paths: [path, longerPath] }, () => undefined).at(-1)
+    t.deepEqual(pool[Object.keys(pool).find((field) => fieldInSite(field) === name)], value, name)
   }
 })
 

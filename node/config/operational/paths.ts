@@ -1,5 +1,6 @@
 /** Reads and replaces one value of a document, by its position or by its name. Pure. */
 import { without, type Fields } from '../values/fields.ts'
+import { pathKey, type PathSelector } from '../values/site-path.ts'
 
 /** Keys and list indexes, from the root of a document. */
 export type Path = readonly (string | number)[]
@@ -10,7 +11,8 @@ export const valueAt = (root: unknown, path: Path): unknown =>
 export const listAt = (root: unknown, path: Path): readonly Fields[] => (valueAt(root, path) ?? []) as Fields[]
 
 /** What identifies an entry in its list. */
-export const keyOf = (entry: Fields): string => String(entry['name'] ?? entry['address'] ?? entry['path'])
+export const keyOf = (entry: Fields): string =>
+  String(entry['name'] ?? entry['address'] ?? pathKey(entry as Fields & PathSelector))
 
 /** Such as `pools/shop/members/web1`. */
 export function nameAt(root: unknown, path: Path): string {

@@ -31,7 +31,8 @@ export function placeOfField(
 
 export function placesOfSite(document: ConfigurationDocument, index: number): PoolPlace[] {
   const { paths = [] }: SiteEntry = document.sites![index]!
-  return [[], ...paths.map((_, at) => ['paths', at]), ['canary']].flatMap(
+  const owners = [[], ...paths.map((_, at) => ['paths', at])]
+  return [...owners, ...owners.map((steps) => [...steps, 'canary'])].flatMap(
     (steps) => placeAt(document, ['sites', index, ...steps]) ?? [],
   )
 }

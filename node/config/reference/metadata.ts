@@ -5,7 +5,12 @@ import { durationLimits, Listener } from '../schema/document.ts'
 import { annotationsOf, durationPattern, namePattern, pathPattern, statusPattern } from '../schema/base/parts.ts'
 import { formatDuration } from '../values/duration.ts'
 import { Route } from '../schema/route.ts'
-import { inheritedTargetFields, poolSettingNames } from '../schema/site-routing.ts'
+import {
+  inheritedPoolSettings,
+  inheritedRouteSettings,
+  poolSettingNames,
+  routeSettingNames,
+} from '../schema/site-routing.ts'
 import { routingFieldNames } from '../schema/site.ts'
 
 /** The patterns that the console has a message for. The node checks the others. */
@@ -120,6 +125,7 @@ export function shapesSource(): string {
     order: '/acme/certificates/[]',
   }
   const lines = Object.entries(paths).map(([name, path]) => `  ${name}: ${JSON.stringify(shapeOf(path))},\n`)
+  const kinds = Object.entries(Route.properties).map(([name, schema]) => [name, annotationsOf(schema).appliesToRoutes])
   return `/** Generated from the schema by \`node node/config/reference/generate.ts\`. Do not edit. */
 
 /** The fields of each object in the schema's order, with their defaults. Null: the field has none. */
@@ -128,6 +134,12 @@ ${lines.join('')}}
 
 /** The settings that a site or path gives to the pool of its servers. */
 export const poolSettingNames: readonly string[] = ${JSON.stringify(poolSettingNames)}
+
+/** The settings that a site or path gives to its routes. */
+export const routeSettingNames: readonly string[] = ${JSON.stringify(routeSettingNames)}
+
+/** The \`appliesToRoutes\` of each field of a route that has one. */
+export const routeKindsByField: Readonly<Record<string, readonly string[]>> = ${JSON.stringify(Object.fromEntries(kinds))}
 
 /** The fields of a site or path that its expansion turns into listeners, routes and pools. */
 export const routingFieldNames: readonly string[] = ${JSON.stringify(routingFieldNames)}
@@ -162,8 +174,9 @@ export function inheritedFieldsSource(): string {
     const { inheritedBy: by } = annotationsOf(schema)
     return by === undefined ? [] : [[name, ofListener[name]!, { by }] as const]
   })
-  const targets = Object.entries(inheritedTargetFields).map(
-    ([name, schema]) => [name, schema as unknown as SchemaNode, { by: 'paths' }] as const,
+  const targets = Object.entries({ paths: inheritedRouteSettings, pools: inheritedPoolSettings }).flatMap(
+    ([by, fields]) =>
+      Object.entries(fields).map(([name, schema]) => [name, schema as unknown as SchemaNode, { by }] as const),
   )
   const guards = Object.entries(ofListener).filter(([, { properties = {} }]) =>
     Object.values(properties).some((field) => annotationsOf(field).refuses),
@@ -171,8 +184,8 @@ export function inheritedFieldsSource(): string {
   return `/** Generated from the schema by \`node node/config/reference/generate.ts\`. Do not edit. */
 
 export interface FieldRule {
-  /** For a direct field of a level: \`inheritedBy\` of a filter, or \`paths\` for a field of a path's target. */
-  readonly by?: 'all' | 'routes' | 'paths'
+  /** For a direct field of a level: \`inheritedBy\` of a filter, or \`paths\` and \`pools\` for a setting of a path's route and servers. */
+  readonly by?: 'all' | 'routes' | 'paths' | 'pools'
   readonly default?: unknown
   /** These four are annotations: see schema/base/parts.ts. */
   readonly inherited?: false

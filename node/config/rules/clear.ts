@@ -21,7 +21,11 @@ const clearableBy = (...by: FieldRule['by'][]): ReadonlySet<string> =>
     pathsIn(inheritedFields).filter((path) => by.includes(inheritedFields[settingOf(path)]!.by) && !isGuard(path)),
   )
 
-const clearable = { route: clearableBy('all', 'routes'), site: clearableBy('all'), path: clearableBy('all', 'paths') }
+const clearable = {
+  route: clearableBy('all', 'routes'),
+  site: clearableBy('all'),
+  path: clearableBy('all', 'paths', 'pools'),
+}
 
 /** @param stored its sites are not expanded */
 export function checkClear(stored: ConfigurationDocument, out: ProblemList): void {

@@ -78,7 +78,8 @@ const hasFixedMembers = ({ members, discover = [] }: Pool): boolean =>
 const healthMatchesOf = matchFinder(({ poolHealth }) => poolHealth !== undefined)
 
 /** Validates `trackPool` and `match.poolHealth`. Unchanged objects are included, as what they name may have changed. */
-export function* checkHealthReferences({ pools, listeners }: ExpandedDocument, out: ProblemList): Steps {
+export function* checkHealthReferences(document: ExpandedDocument, out: ProblemList): Steps {
+  const { pools } = document
   let byName: Map<string, Pool> | undefined
   const find = (name: string, field: string): Pool | undefined => {
     byName ??= new Map(pools.map((pool) => [pool.name, pool]))
@@ -89,7 +90,7 @@ export function* checkHealthReferences({ pools, listeners }: ExpandedDocument, o
     const tracked = find(pool.trackPool!, `/pools/${index}/trackPool`)
     if (tracked !== undefined) yield checkTracking(pool, tracked, `/pools/${index}`, out)
   }
-  for (const [{ poolHealth }, match] of healthMatchesOf(listeners)) {
+  for (const [{ poolHealth }, match] of healthMatchesOf(document)) {
     for (const [at, rule] of poolHealth!.entries()) {
       const field = `${match}/poolHealth/${at}`
       const pool = find(rule.pool, `${field}/pool`)

@@ -2,11 +2,15 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import type { Message } from '../../../messages/message.ts'
+import { conditionsOfPath } from '../expansion/path-conditions.ts'
 import { inherit } from '../inheritance/inherit.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { SitePath, SitePolicy } from '../schema/site.ts'
 import { endsBlocking, isEnabled, raisesBodyLimit, siteGuardNames } from '../values/guards.ts'
 import { canonicalPath, dotSegment } from '../values/path.ts'
+import { same } from '../values/same.ts'
+import { conditionTexts, coversUrls, hasPathConditions, leastSpecificFirst, pathKey } from '../values/site-path.ts'
+import { checkMatch } from './route.ts'
 
 type Guard = (typeof siteGuardNames)[number]
 type Settings = Partial<SitePath>
@@ -14,30 +18,39 @@ type Settings = Partial<SitePath>
 const withSlash = (path: string): string => (path.endsWith('/') ? path : `${path}/`)
 
 export function checkSitePaths(site: SitePolicy, listField: string, out: ProblemList): void {
-  const entries = (site.paths ?? []).map((path) => ({
-    path,
-    prefix: withSlash(canonicalPath(path.path).toLowerCase()),
-  }))
-  const shortestFirst = entries.toSorted((a, b) => a.prefix.length - b.prefix.length)
-  for (const [index, { path, prefix }] of entries.entries()) {
+  const { paths = [] } = site
+  const inAnyCase = new Map(paths.map((path) => [path, { ...path, path: canonicalPath(path.path).toLowerCase() }]))
+  const ordered = leastSpecificFirst(paths)
+  const keys = paths.map((path) =>
+    pathKey({ ...path, path: path.exact ? canonicalPath(path.path) : withSlash(canonicalPath(path.path)) }),
+  )
+  for (const [index, path] of paths.entries()) {
     const field = `${listField}/${index}`
-    const twin = entries.find(
-      (one, at) =>
-        at < index &&
-        withSlash(canonicalPath(one.path.path)) === withSlash(canonicalPath(path.path)) &&
-        !areTwoExceptions(one.path, path),
-    )
-    const fault = faultOf(path.path) ?? (twin && siteRuleMessages.pathTwice({ path: twin.path.path }))
+    const twin = paths.find((one, at) => at < index && keys[at] === keys[index] && !areTwoExceptions(one, path))
+    const twice =
+      same(twin?.match, path.match) || !hasCredential(path)
+        ? siteRuleMessages.pathTwice
+        : siteRuleMessages.pathsDifferInSecret
+    const fault = faultOf(path.path) ?? (twin && twice({ path: pathKey(twin) }))
     if (fault !== undefined) out.add(`${field}/path`, fault)
     if (path.status !== undefined && !path.deny)
       out.add(`${field}/status`, rulesMessages.needsField({ field: 'deny: true' }))
-    const shorter = shortestFirst.filter((one) => one.prefix !== prefix && prefix.startsWith(one.prefix))
-    const outer = [site, ...shorter.map((one) => one.path)]
-    checkExceptions(path, outer, field, out)
+    const conditions = conditionsOfPath(path)
+    if (conditions !== undefined) checkMatch({ match: conditions }, undefined, field, out)
+    const own = inAnyCase.get(path)!
+    const above = ordered.slice(0, ordered.indexOf(path)).filter((one) => {
+      const other = inAnyCase.get(one)!
+      return coversUrls(other, own) && (conditions !== undefined || !coversUrls(own, other))
+    })
+    checkExceptions(path, [site, ...above], field, out)
+    const outer = [site, ...above.filter((one) => !hasPathConditions(one))]
     for (const guard of siteGuardNames)
       if (triesToRelax(guard, path, outer)) out.add(`${field}/${guard}`, siteRuleMessages.needsExcept({ guard }))
   }
 }
+
+/** The identity of a path has `*` in place of a credential. */
+const hasCredential = (path: SitePath): boolean => conditionTexts(path).some((text) => /[=~]\*(,|$)/.test(text))
 
 /** An exception matches one spelling, so each spelling needs an entry. */
 const areTwoExceptions = (a: SitePath, b: SitePath): boolean =>

@@ -5,12 +5,17 @@ import type { Expansion } from '../expansion/expand.ts'
 import { autoCertificate } from '../expansion/expanded-site.ts'
 import type { Home } from '../expansion/homes.ts'
 import { originOf } from '../expansion/origins.ts'
-import { firstExactHost, modelPoolOf, poolNameOf, type ServerOwner } from '../expansion/own-pools.ts'
-import { poolSettingNames, routingFieldNames } from '../expansion/shapes.ts'
+import { firstExactHost, modelPoolOf, poolNameOf, targetOwnerOf, type ServerOwner } from '../expansion/own-pools.ts'
+import { poolSettingNames, routeKindsByField, routeSettingNames, routingFieldNames } from '../expansion/shapes.ts'
 import { followsSite, hasRouting, hasTarget } from '../expansion/site-routes.ts'
+import { inherit } from '../inheritance/inherit.ts'
+import { shorterPaths } from '../inheritance/levels.ts'
 import type { ProblemList } from '../schema/complete.ts'
+import type { RuleOwner } from '../schema/rule-parts.ts'
 import type { EntryPath, SiteEntry } from '../schema/site.ts'
 import type { Fields } from '../values/fields.ts'
+import { refusesByRule } from '../values/guards.ts'
+import { coversUrls, hasPathConditions } from '../values/site-path.ts'
 import { checkUnique } from './unique-names.ts'
 
 const givenIn = (owner: object, fields: readonly string[]): string[] =>
@@ -38,11 +43,19 @@ const pathsOf = ({ paths = [] }: SiteEntry, field: string): (readonly [EntryPath
   paths.map((path, at) => [path, `${field}/paths/${at}`])
 
 function checkEntry(site: SiteEntry, field: string, out: ProblemList): void {
-  const { certificate, additionalCertificates, canary, listen = [], routes = [] } = site
+  const { certificate, additionalCertificates, listen = [], routes = [] } = site
   const needs = (name: string, other: string): void =>
     out.add(`${field}/${name}`, rulesMessages.needsField({ field: other }))
-  checkTarget(site, field, out)
-  for (const [path, at] of pathsOf(site, field)) checkTarget(path, at, out)
+  for (const [owner, at] of [[site, field] as const, ...pathsOf(site, field)]) {
+    checkTarget(owner, at, out)
+    checkRouteSettings(site, owner, at, out)
+    checkCanary(site, owner, at, out)
+  }
+  for (const [path, at] of pathsOf(site, field)) {
+    if (hasPathConditions(path) && !hasTarget(path) && refusesByRule(path))
+      out.add(`${at}/match`, siteRuleMessages.conditionalRefusal())
+    checkRefusals([site, ...shorterPaths(site, path)], path, at, out)
+  }
   if (site.listen !== undefined && site.listeners !== undefined)
     out.add(`${field}/listeners`, rulesMessages.eitherOr({ one: 'listen', other: 'listeners' }))
   for (const [at, item] of listen.entries()) {
@@ -61,18 +74,9 @@ function checkEntry(site: SiteEntry, field: string, out: ProblemList): void {
     needs('acme', 'certificate: auto')
   if (site.redirectFrom?.length && firstExactHost(site) === undefined)
     out.add(`${field}/redirectFrom`, siteRuleMessages.noRedirectTarget())
-  if (canary !== undefined) {
-    checkTarget(canary, `${field}/canary`, out)
-    const name = poolNameOf(site, canary)
-    if (modelPoolOf(site) === undefined) needs('canary', 'servers')
-    else if (name === undefined) needs('canary/percent', 'servers')
-    else if (name === poolNameOf(site, site) || site.pools?.some(({ pool }) => pool === name))
-      out.add(`${field}/canary`, siteRuleMessages.canaryIsMain({ name }))
-    if (Number(canary.percent.toFixed(1)) !== canary.percent)
-      out.add(`${field}/canary/percent`, siteRuleMessages.percentStep())
-  }
   checkUnique(routes, `${field}/routes`, 'name', out)
   for (const [at, route] of routes.entries()) {
+    checkRefusals([site], route, `${field}/routes/${at}`, out)
     if (route.match?.hostRegex !== undefined)
       out.add(`${field}/routes/${at}/match/hostRegex`, siteRuleMessages.routeHosts())
     if (modelPoolOf(site) === undefined && followsSite(site, route))
@@ -82,7 +86,11 @@ function checkEntry(site: SiteEntry, field: string, out: ProblemList): void {
 
 function checkTarget(owner: ServerOwner, field: string, out: ProblemList): void {
   // A site keeps its servers while it is redirected.
-  const [one, other] = givenIn(owner, ['servers', 'pool', 'pools', ...('path' in owner ? ['redirect'] : [])])
+  const replies = 'path' in owner ? ['redirect', 'respond'] : ['respond']
+  // Files and a map can have a pool behind them.
+  const forwards = givenIn(owner, ['servers', 'pool', 'pools'])
+  const actions = forwards.length > 0 ? forwards : givenIn(owner, ['static', 'poolMap']).slice(0, 1)
+  const [one, other] = [...actions, ...givenIn(owner, replies)]
   if (other !== undefined) out.add(`${field}/${other}`, rulesMessages.eitherOr({ one: one!, other }))
   if (owner.servers?.length === 0) out.add(`${field}/servers`, siteRuleMessages.noServers())
   const lends = 'hosts' in owner && owner.paths?.some(({ servers }) => servers !== undefined) === true
@@ -95,11 +103,59 @@ function checkTarget(owner: ServerOwner, field: string, out: ProblemList): void 
           : siteRuleMessages.settingOfPool({ name: owner.pool }),
       )
   if ('percent' in owner) return
-  if (owner.split !== undefined && (owner.pools ?? ('canary' in owner ? owner.canary : undefined)) === undefined)
+  if (owner.split !== undefined && (owner.pools ?? owner.canary) === undefined)
     out.add(`${field}/split`, rulesMessages.needsField({ field: 'pools' }))
-  const forwards = 'path' in owner ? owner.redirect === undefined : hasTarget(owner)
-  for (const name of forwards ? [] : givenIn(owner, ['rewrite', 'timeouts']))
-    out.add(`${field}/${name}`, rulesMessages.needsField({ field: 'servers' }))
+}
+
+function checkCanary(site: SiteEntry, owner: SiteEntry | EntryPath, field: string, out: ProblemList): void {
+  const { canary } = owner
+  if (canary === undefined) return
+  checkTarget(canary, `${field}/canary`, out)
+  const [name, target] = [poolNameOf(site, canary), targetOwnerOf(site, owner)]
+  const needsServers = rulesMessages.needsField({ field: 'servers' })
+  if (modelPoolOf(site, owner) === undefined) out.add(`${field}/canary`, needsServers)
+  else if (name === undefined) out.add(`${field}/canary/percent`, needsServers)
+  else if (name === poolNameOf(site, target) || target.pools?.some(({ pool }) => pool === name))
+    out.add(`${field}/canary`, siteRuleMessages.canaryIsMain({ name }))
+  if (Number(canary.percent.toFixed(1)) !== canary.percent)
+    out.add(`${field}/canary/percent`, siteRuleMessages.percentStep())
+}
+
+/** The kind of route that a target gives. A redirected site keeps the settings of its other target. */
+function kindOf(target: SiteEntry | EntryPath): string | undefined {
+  if (givenIn(target, ['servers', 'pool', 'pools', 'poolMap']).length > 0) return 'pool'
+  return givenIn(target, ['static', 'respond', 'redirect'])[0]
+}
+
+/** Refuses a setting that neither the target of its owner uses, nor that of a path which inherits it. */
+function checkRouteSettings(site: SiteEntry, owner: SiteEntry | EntryPath, field: string, out: ProblemList): void {
+  const names = givenIn(owner, routeSettingNames)
+  if (names.length === 0) return
+  const target = targetOwnerOf(site, owner)
+  const heirs = (site.paths ?? []).filter((path) => !('path' in owner) || coversUrls(owner, path))
+  const kinds = [target, ...heirs].flatMap((one) => kindOf(one) ?? [])
+  // A redirect may be for a while, and the site's own routes or those of its listeners can have any action.
+  const isUnknown =
+    site.routes !== undefined || site.redirect !== undefined || (kindOf(target) ?? 'redirect') === 'redirect'
+  if (target !== owner ? isUnknown : 'hosts' in owner && site.routes !== undefined) kinds.push('pool')
+  const levels: object[] = 'path' in owner ? [site, ...shorterPaths(site, owner), owner] : [site]
+  if (owner.mirror && inherit<Fields>('mirror', levels.slice(levels.indexOf(target)))?.['pool'] === undefined)
+    out.add(`${field}/mirror`, rulesMessages.needsField({ field: 'pool' }))
+  for (const name of names) {
+    const needsOwn = target === owner && (name === 'rewrite' || name === 'mirror')
+    const isUsed = (needsOwn ? [kindOf(owner)] : kinds).some((kind) => routeKindsByField[name]!.includes(kind ?? ''))
+    if (!isUsed && !('hosts' in owner && owner.redirect !== undefined))
+      out.add(`${field}/${name}`, rulesMessages.needsField({ field: 'servers' }))
+  }
+}
+
+/** The rules of all levels are one list, in which an outer rule that ends the list would skip an inner refusal. */
+function checkRefusals(outer: readonly RuleOwner[], own: RuleOwner, field: string, out: ProblemList): void {
+  for (const list of ['rules', 'responseRules'] as const) {
+    const stops = (level: RuleOwner): boolean => level[list]?.some(({ stop, next }) => stop || next === 'stop') === true
+    if (refusesByRule({ [list]: own[list] }) && outer.some(stops))
+      out.add(`${field}/${list}`, siteRuleMessages.refusalAfterStop())
+  }
 }
 
 /** `defaultOn` and a route's `listeners` can name only the site's own listeners. */

@@ -4,6 +4,7 @@ import { annotationsOf, type AdministratorOnly, type Annotations } from './base/
 import type { SchemaNode } from './complete.ts'
 import { ConfigurationDocument, type AnyDocument } from './document.ts'
 import { entriesWhere } from '../values/per-part.ts'
+import { pathKey, type PathSelector } from '../values/site-path.ts'
 
 export interface AnnotatedText {
   readonly text: string
@@ -90,9 +91,9 @@ export function namedPath(document: ConfigurationDocument, field: string): strin
   for (const key of field.split('/').slice(1)) {
     const isEntry = Array.isArray(value)
     value = (value as Fields)[key]
-    const { name, path } = value as Fields
+    const { name } = value as Fields
     const isSitePath = names[0] === 'sites' && names.length === 3 && names[2] === 'paths'
-    const label = isSitePath ? path : name
+    const label = isSitePath ? pathKey(value as PathSelector) : name
     names.push(isEntry && typeof label === 'string' ? label : key)
   }
   return names.join('/')

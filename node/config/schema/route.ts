@@ -9,8 +9,9 @@ import { HeaderEdits, statusPattern } from './base/headers.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
 import { routeHttpFields } from './http.ts'
 import { retryGrpcFields } from './http2.ts'
-import { Clear, filtersInheriting } from './base/inheriting.ts'
+import { amended, Clear, filtersInheriting, inheriting } from './base/inheriting.ts'
 import { routeLimitFields } from './base/limits.ts'
+import { AccessLog } from './base/observation.ts'
 import {
   annotated,
   closed,
@@ -269,6 +270,14 @@ export const Route = Type.Object(
     ...routeHttpFields,
     ...filtersInheriting(filterFields, ['all', 'routes']),
     ...ofFeatures('route'),
+    accessLog: annotated(
+      inheriting(
+        amended(AccessLog, {
+          description: 'The access log of these requests. Fields that are left out have the values of the level above.',
+        }),
+      ),
+      { appliesToRoutes: httpRoutes, level: 12 },
+    ),
     clear: annotated(Clear, { appliesToRoutes: httpRoutes }),
   },
   { ...closed, description: 'A routing rule. The first matching route is used.' },

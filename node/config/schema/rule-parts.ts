@@ -1,7 +1,8 @@
 /** Finds the ordered rules of listeners and routes, and says what they can do to a request. Pure. */
 import { entriesWhere } from '../values/per-part.ts'
-import type { Listener, Route } from './document.ts'
+import type { ExpandedDocument, Route, Sections } from './document.ts'
 import type { ResponseCondition, ResponseRule, Rule } from './rule.ts'
+import type { SitePolicy } from './site.ts'
 
 /** A request rule or a response rule. */
 export type AnyRule = Rule & Omit<ResponseRule, 'next'>
@@ -44,16 +45,23 @@ export function matchesOf(owner: RuleOwner & Pick<Route, 'match'>, field: string
   return found
 }
 
-/** Makes a function that lists each `match` of all listeners that passes `test`. It visits a frozen route once. */
-export function matchFinder(test: (match: Match) => boolean): (listeners: readonly Listener[]) => PlacedMatch[] {
-  const own = (owner: Listener | Route, field: string): PlacedMatch[] =>
+/** Makes a function that lists each `match` of all listeners and paths that passes `test`. It visits a frozen route once. */
+export function matchFinder(
+  test: (match: Match) => boolean,
+): (document: Sections<ExpandedDocument, 'listeners' | 'sites'>) => PlacedMatch[] {
+  const own = (owner: RuleOwner & Pick<Route, 'match'>, field: string): PlacedMatch[] =>
     matchesOf(owner, field).filter(([match]) => test(match))
   const routesOf = entriesWhere((route: Route) => own(route, '').length > 0)
-  return (listeners) =>
-    listeners.flatMap((listener, i) => [
+  const ofPaths = ({ paths = [] }: SitePolicy, field: string): PlacedMatch[] =>
+    paths.flatMap(({ match }, j) => (match ? own({ match: { pathsExact: [], ...match } }, `${field}/paths/${j}`) : []))
+  const sitesOf = entriesWhere((site: SitePolicy) => ofPaths(site, '').length > 0)
+  return ({ listeners, sites = [] }) => [
+    ...listeners.flatMap((listener, i) => [
       ...own(listener, `/listeners/${i}`),
       ...routesOf(listener.routes).flatMap(([j, route]) => own(route, `/listeners/${i}/routes/${j}`)),
-    ])
+    ]),
+    ...sitesOf(sites).flatMap(([i, site]) => ofPaths(site, `/sites/${i}`)),
+  ]
 }
 
 /** Whether a condition, without its `not` and its groups, tests anything. */

@@ -2,8 +2,9 @@
 import Type, { type Static, type TObject, type TProperties } from 'typebox'
 import { amended, inheritingFields } from './base/inheriting.ts'
 import { Address, annotated, closed, Name, NameOf, OptionalField, routeHostPattern, Switch } from './base/parts.ts'
-import { ofFeatures } from './feature-fields.ts'
+import { filterFields, ofFeatures } from './feature-fields.ts'
 import { Member, Pool } from './pool.ts'
+import { Match } from './route-match.ts'
 import { Route } from './route.ts'
 
 type Optional<Properties extends TProperties> = { [Name in keyof Properties]: Type.TOptional<Properties[Name]> }
@@ -30,14 +31,18 @@ const {
   passiveHealth,
   tls,
   maintenance,
+  retries: poolRetries,
   ...otherPoolFields
 } = Pool.properties
 
 const balance = annotated(Pool.properties.balance, { overrides: ['hash'] })
 
-/** Two names differ from those of a pool, because a site has `maintenance`, and `tls` would suggest that of its clients. */
+/**
+ * Three names differ from those of a pool, because a site has the `maintenance` and `retries` of a route, and `tls` would
+ * suggest that of its clients.
+ */
 const poolSettings = {
-  ...withoutDefaults({ ...otherPoolFields, balance }),
+  ...withoutDefaults({ ...otherPoolFields, balance, poolRetries }),
   healthCheck: partial(
     healthCheck,
     'As in a pool, with other defaults: every 5 s, and every second while a server is down, a request for `/` with the site’s first host must get a status below 500 within 5 s. With a `path`, the status must be 200 to 399.',
@@ -82,23 +87,69 @@ const serverFields = {
   pool: Type.Optional(NameOf('Instead of `servers`: the name of a shared or discovered pool.')),
 }
 
-const { pools, split, redirect, rewrite, timeouts } = Route.properties
+const without = <Properties extends TProperties, Name extends keyof Properties>(
+  properties: Properties,
+  names: Readonly<Record<Name, unknown>>,
+) => Object.fromEntries(Object.entries(properties).filter(([name]) => !(name in names))) as Omit<Properties, Name>
 
-const targetFields = { ...serverFields, pools, split, redirect, rewrite, timeouts, ...poolSettings }
+/** The same fields, which the sites of release 0.8.0 lack. */
+const newInSites = <Properties extends TProperties>(properties: Properties): Properties =>
+  Object.fromEntries(
+    Object.entries(properties).map(([name, schema]) => [name, annotated(schema, { level: 12 })]),
+  ) as Properties
 
-/** The fields of a path's target that it inherits from the shorter paths and the site. */
-export const inheritedTargetFields = { rewrite, timeouts, ...inheritedPoolSettings }
+/** The fields of a route that a site and a path do not take over as they are, each with the reason. */
+export const routeOnlyFields = {
+  name: 'A site has a name of its own, and a path is identified by the requests that it matches.',
+  description: 'A site and a path have their own.',
+  hosts: 'They are those of the site.',
+  paths: 'Each entry of the `paths` of a site has one `path`.',
+  match: 'A site gets all requests for its hosts. A path has `match`.',
+  enabled: 'It would drop guards without a trace. `maintenance` takes a site or a path out of service.',
+  passthrough: 'A connection that is not decrypted has no paths, and passes no guards.',
+} as const
 
-export const pathRoutingFields = {
-  ...(targetFields as Omit<typeof targetFields, keyof typeof inheritedPoolSettings>),
-  ...inheritingFields(inheritedPoolSettings),
-  before: Type.Optional(
-    Type.Array(Name, {
-      maxItems: 16,
-      description:
-        'Routes of the site or its listeners that would take this path, such as one for `/api` of all hosts. The path’s target goes before them, and gets their guards. Left out: the routes of a listener come first.',
-    }),
-  ),
+const { rateLimit, maxRequestBodyBytes, headers, rewriteResponse, clear } = Route.properties
+
+/** `site.ts` has these, because they hold whichever route serves a request. */
+const policyFields = { rateLimit, maxRequestBodyBytes, headers, rewriteResponse, clear, ...filterFields }
+
+/** The actions say where requests go. Every other field of a route is a setting, which longer paths inherit. */
+const {
+  pool: _pool,
+  pools,
+  poolMap,
+  split,
+  redirect,
+  respond,
+  static: files,
+  ...routeSettings
+} = without(Route.properties, { ...routeOnlyFields, ...policyFields })
+
+export const routeSettingNames: readonly string[] = Object.keys(routeSettings)
+
+const { rules: _rules, responseRules: _responseRules, wafExclusions, ...inheritedRouteSettings } = routeSettings
+
+/** The settings of a route that a path inherits field by field. The others are lists that add up. */
+export { inheritedRouteSettings, inheritedPoolSettings }
+
+const { rewrite, timeouts, retries, mirror, rewriteRedirects: _rewriteRedirects, ...otherRouteSettings } = routeSettings
+
+const rewriteRedirects = Switch(
+  true,
+  'Whether a redirect that names a server, or the wrong scheme or port, is corrected as on a route with this field.',
+)
+
+const targetFields = {
+  ...serverFields,
+  pools,
+  split,
+  redirect,
+  ...newInSites({ poolMap, respond, static: files }),
+  rewrite,
+  timeouts,
+  ...newInSites({ ...inheritingFields({ retries, mirror }), ...without(otherRouteSettings, { wafExclusions }) }),
+  ...poolSettings,
 }
 
 const Canary = Type.Object(
@@ -113,17 +164,62 @@ const Canary = Type.Object(
   {
     ...closed,
     description:
-      'Sends a share of the requests for the site’s servers to others, which get the same settings. Left out: none.',
+      'Sends a share of the requests for the servers of this site or path to others, which get the same settings. Left out: none.',
   },
 )
+
+/** The conditions of a route that a path lacks, each with the reason. */
+export const routeOnlyConditions = {
+  hostRegex: 'The hosts are those of the site.',
+  pathsExact: 'A path has `exact`.',
+  pathRegex: 'Patterns have no order by length, so they stay in `routes`.',
+  alpn: 'It selects connections, not requests.',
+  notTls: 'It selects connections, not requests.',
+} as const
+
+/** With `path`, they say which requests a path gets. */
+export const pathConditionFields = newInSites({
+  exact: Switch(
+    false,
+    'true: only this path, and nothing below it. Its guards also match it with and without a final slash.',
+  ),
+  match: Type.Optional(
+    Type.Object(
+      {
+        ...without(Match.properties, routeOnlyConditions),
+        ignoreCase: Type.Optional(
+          Type.Boolean({
+            description:
+              'Whether the path’s action and route settings apply in every letter case. Its guards always do. Left out: true if it responds with an error or has a rule that does, and otherwise false.',
+          }),
+        ),
+      },
+      {
+        ...closed,
+        description:
+          'Conditions as in a route; all must hold. Among equal paths, those with conditions come first, in their written order. Without a target, the requests go where they would go without this entry. Left out: none.',
+      },
+    ),
+  ),
+})
+
+export const pathRoutingFields = {
+  ...(targetFields as Omit<typeof targetFields, keyof typeof inheritedPoolSettings>),
+  ...inheritingFields(inheritedPoolSettings),
+  ...newInSites({ canary: Type.Optional(Canary), rewriteRedirects, wafExclusions }),
+  before: Type.Optional(
+    Type.Array(Name, {
+      maxItems: 16,
+      description:
+        'Routes of the site or its listeners that would take this path, such as one for `/api` of all hosts. The path’s target goes before them, and gets their guards. Left out: the routes of a listener come first.',
+    }),
+  ),
+}
 
 export const siteTargetFields = {
   ...targetFields,
   canary: Type.Optional(Canary),
-  rewriteRedirects: Switch(
-    true,
-    'Whether a redirect that names a server, or the wrong scheme or port, is corrected as on a route with this field.',
-  ),
+  rewriteRedirects,
   redirectFrom: Type.Optional(
     Type.Array(Type.String({ pattern: routeHostPattern, maxLength: 253 }), {
       maxItems: 100,
@@ -208,7 +304,7 @@ export const siteRoutingFields = {
     Type.Array(EntryRoute, {
       maxItems: 1024,
       description:
-        'For conditions that `paths` lacks, such as a method or a pattern. They are evaluated in order. A path with a target goes before the first one that takes all its requests, and inherits its settings. Left out: none.',
+        'For patterns, and for imported routes that `paths` cannot express. They are evaluated in order. A path with a target goes before the first one that takes all its requests, and inherits its settings. Left out: none.',
     }),
   ),
 }

@@ -17,7 +17,13 @@ import {
 import { filterFields } from './feature-fields.ts'
 import { bodyLimit, ErrorPage, routeHttpFields } from './http.ts'
 import { cleanPathPattern } from './route-match.ts'
-import { pathRoutingFields, siteFrontFields, siteRoutingFields, siteTargetFields } from './site-routing.ts'
+import {
+  pathConditionFields,
+  pathRoutingFields,
+  siteFrontFields,
+  siteRoutingFields,
+  siteTargetFields,
+} from './site-routing.ts'
 import { isEnabled, siteGuardNames } from '../values/guards.ts'
 
 /** What a site and each of its paths can set. */
@@ -39,6 +45,7 @@ const pathNameFields = {
     description:
       'A path prefix, by whole segments. Its guards match in every letter case and spelling, as the request arrived and after each rewrite.',
   }),
+  ...pathConditionFields,
   description: Description,
 }
 
@@ -67,7 +74,7 @@ const EntryPath = Type.Object(
   {
     ...closed,
     description:
-      'A path of a site. It inherits what it does not set from the next shorter path, or from the site. The guards of all matching paths apply.',
+      'A path of a site. An exact path comes first, then the longest prefix. It inherits what it does not set from the next shorter path without conditions, or from the site. The guards of all matching paths apply.',
   },
 )
 export type EntryPath = Static<typeof EntryPath>

@@ -66,7 +66,10 @@ export const guardsText = perPart((site: SitePolicy): string => {
   if (!partsOf(site).some(hasGuards)) return ''
   // A path that only has servers of its own makes no difference.
   const paths = site.paths?.filter((path) => hasGuards(path) || path.except !== undefined) ?? []
-  return JSON.stringify([siteGuardsOf(site), paths.map((path) => [path.path, path.except, siteGuardsOf(path)])])
+  return JSON.stringify([
+    siteGuardsOf(site),
+    paths.map((path) => [path.path, path.exact, path.match, path.except, siteGuardsOf(path)]),
+  ])
 })
 
 /** Whether a site has a guard other than maintenance. */

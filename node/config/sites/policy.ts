@@ -7,8 +7,10 @@ import { clearedBy, settingOf } from '../inheritance/inherit.ts'
 import type { SitePath, SitePolicy } from '../schema/site.ts'
 import { isEnabled, siteGuardNames } from '../values/guards.ts'
 import { perPart } from '../values/per-part.ts'
+import { pathKey } from '../values/site-path.ts'
 
-export type PolicySettings = Omit<SitePath, 'path' | 'description' | 'except'> & Pick<SitePolicy, 'errorPages'>
+export type PolicySettings = Omit<SitePath, 'path' | 'exact' | 'match' | 'description' | 'except'> &
+  Pick<SitePolicy, 'errorPages'>
 
 export interface Layer {
   /** `sites/shop`, or `sites/shop/paths//admin`. It names the layer's counters, which all listeners share. */
@@ -17,7 +19,7 @@ export interface Layer {
   readonly path: SitePath | undefined
   /** The request is for an unknown host that reaches the site's servers. */
   readonly isDerived: boolean
-  /** False: the request has another spelling of the path, so the layer must not relax anything. */
+  /** False: the request has another spelling of the path, or meets its conditions only as some servers read it, so the layer must not relax anything. */
   readonly isExact: boolean
   /** What is left of the settings after exceptions. */
   readonly settings: PolicySettings
@@ -38,11 +40,13 @@ const structuralKeys: ReadonlySet<string> = new Set([
   'openHosts',
   'paths',
   'path',
+  'exact',
+  'match',
   'except',
 ])
 
 export const layerIdOf = (site: SitePolicy, path?: SitePath): string =>
-  path === undefined ? `sites/${site.name}` : `sites/${site.name}/paths/${path.path}`
+  path === undefined ? `sites/${site.name}` : `sites/${site.name}/paths/${pathKey(path)}`
 
 /** The site itself and its paths: everything of it that has settings. */
 export const partsOf = (site: SitePolicy): PolicySettings[] => [site, ...(site.paths ?? [])]
@@ -64,7 +68,7 @@ function pick(part: object, keeps: (key: string, value: unknown) => boolean): Po
 
 /**
  * The layers of one site.
- * @param paths those that match, the shortest first
+ * @param paths those that match, the least specific first
  * @param isFormer the site has left the request's servers, or another site below its wildcard has them, so its maintenance does not concern them
  */
 export function layersOf(

@@ -7,6 +7,7 @@ import type { SitePath, SitePolicy } from '../schema/site.ts'
 import { partsOf } from '../sites/policy.ts'
 import { namesOf } from '../sites/route-hosts.ts'
 import { holdsOn, siteIndexOf } from '../sites/site-index.ts'
+import { without } from '../values/fields.ts'
 import { guardNames, isEnabled } from '../values/guards.ts'
 import { entriesWhere, entriesWith } from '../values/per-part.ts'
 
@@ -15,8 +16,8 @@ type Guard = (typeof guards)[number]
 
 const turnedOff = (owner: Partial<Record<Guard, unknown>>): Guard[] =>
   guards.filter((guard) => owner[guard] !== undefined && !isEnabled(owner[guard]))
-const isEmpty = ({ path: _path, description: _description, deny, except = [], ...settings }: SitePath): boolean =>
-  !deny && except.length + Object.keys(settings).length === 0
+const isEmpty = ({ deny, except = [], ...settings }: SitePath): boolean =>
+  !deny && except.length + Object.keys(without(settings, 'path', 'exact', 'match', 'description')).length === 0
 
 const suspectRoutes = entriesWhere((route: Route) => turnedOff(route).length > 0)
 const suspectSites = entriesWhere((site: SitePolicy) => partsOf(site).some((part) => turnedOff(part).length > 0))

@@ -44,7 +44,7 @@ function checkGeo(document: ExpandedDocument, out: ProblemList): void {
     checkAsns(allowAsns, `${field}/allowAsns`)
     checkAsns(denyAsns, `${field}/denyAsns`)
   }
-  for (const [{ countries, asns }, field] of geoMatchesOf(document.listeners)) {
+  for (const [{ countries, asns }, field] of geoMatchesOf(document)) {
     checkCountries(countries, `${field}/countries`)
     checkAsns(asns, `${field}/asns`)
   }

@@ -178,7 +178,7 @@ export class FileServer {
     }
     if (suffix !== undefined && prefix !== '' && this.#isGuardedBelow(prefix, file, exchange, head, search))
       return this.#refuse(exchange, 'file-forbidden', staticFilesMessages.guarded)
-    if (this.#guardedPaths !== undefined && this.#isGuardedBySite(this.#guardedPaths, file, head, search))
+    if (this.#guardedPaths !== undefined && this.#isGuardedBySite(this.#guardedPaths, file, exchange, head, search))
       return this.#refuse(exchange, 'file-forbidden', staticFilesMessages.guarded)
     const presentation = kind === 'fallback' ? this.#fallbackPresentation() : this.#asFile
     if (presentation.status === 200 && head.method !== Method.get && head.method !== Method.head)
@@ -237,7 +237,8 @@ export class FileServer {
       .some(
         (path) =>
           this.#otherRoutes.isGuardedByRules(path, exchange, head) ||
-          (arrived !== search.requestPath && this.#guardedPaths?.isGuarded(head, ascii(encodePath(path))) === true),
+          (arrived !== search.requestPath &&
+            this.#guardedPaths?.isGuarded(head, exchange.client, ascii(encodePath(path))) === true),
       )
   }
 
@@ -245,6 +246,7 @@ export class FileServer {
   #isGuardedBySite(
     paths: GuardedPaths,
     file: StaticFile,
+    { client }: FilterExchange,
     head: Head,
     { step, requestPath, filePath }: Search,
   ): boolean {
@@ -254,7 +256,7 @@ export class FileServer {
     const isGuarded = (path: string | undefined, isLink: boolean): boolean =>
       path !== undefined &&
       [path, ...otherFormsOf(path)].some((form) =>
-        paths.isGuarded(head, ascii(encodePath(form)), !isLink || form !== path),
+        paths.isGuarded(head, client, ascii(encodePath(form)), !isLink || form !== path),
       )
     return [...new Set([found, realPath])].some((name) => {
       const direct = filePath && requestPath && directPathOf(name, requestPath, filePath)

@@ -1,6 +1,7 @@
 /** Gives the layers of a request's policy the form that the route tester shows, which has no values. */
 import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import { siteGuardsOf, type Layer } from '../../../config/sites/policy.ts'
+import { pathKey } from '../../../config/values/site-path.ts'
 import type { AppliedLayer } from './explanation.ts'
 
 export function describeLayer(
@@ -10,7 +11,7 @@ export function describeLayer(
   const index = sites!.findIndex(({ name }) => name === site.name)
   return {
     site: site.name,
-    path: path?.path ?? '',
+    path: path === undefined ? '' : pathKey(path),
     field: index < 0 ? '' : `/sites/${index}${path === undefined ? '' : `/paths/${site.paths!.indexOf(path)}`}`,
     unknownHost: isDerived,
     exact: isExact,

@@ -350,7 +350,7 @@ export class Walker {
     return { kind: 'forward', status, pools, rewrite: () => this.#rewrite(state, plan) }
   }
 
-  #rewrite({ head, policy }: State, route: RoutePlan | undefined): Forwarded {
+  #rewrite({ head, client, policy }: State, route: RoutePlan | undefined): Forwarded {
     const { matcher } = this
     const { buffer, hostStart, hostEnd } = head
     const plan = route?.rewrite
@@ -361,9 +361,9 @@ export class Walker {
     if (plan !== undefined && rewritesTarget(plan)) {
       target = new Rewriting(plan, matcher.mode).target(head, buffer, matcher, matcher.scope)
       const paths = rewritesWithVariables(plan)
-        ? GuardedPaths.of({ listener: { sites: this.#sites }, policy, route })
+        ? GuardedPaths.of({ listener: { sites: this.#sites, matcher }, policy, route })
         : undefined
-      if (typeof target === 'object' && paths?.isGuarded(head, target)) target = 'bad-request'
+      if (typeof target === 'object' && paths?.isGuarded(head, client, target)) target = 'bad-request'
     } else if (matcher.pathChanged) target = normalTarget(head, buffer, matcher)
     if (typeof target === 'string') return { status: errorKinds[target].status!, target: '', host: '' }
     return {

@@ -46,7 +46,7 @@ export const rewrite: FilterFactory = (context) => {
           exchange.fail(target)
           return Verdict.replied
         }
-        if (target !== undefined && guardedPaths?.isGuarded(head, target) === true) {
+        if (target !== undefined && guardedPaths?.isGuarded(head, exchange.client, target) === true) {
           exchange.fail('bad-request')
           return Verdict.replied
         }

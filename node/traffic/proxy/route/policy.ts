@@ -17,8 +17,12 @@ export class Policy {
   /** The latest site with its paths, and the layers before it. */
   readonly #latest: Latest | undefined
   #next: Map<Step, Policy> | undefined
+  /** Counts the policies that descend from the same empty one. */
+  readonly family: { size: number }
 
-  constructor(layers: readonly Layer[] = [], latest?: Latest) {
+  constructor(layers: readonly Layer[] = [], latest?: Latest, family = { size: 0 }) {
+    this.family = family
+    family.size++
     this.layers = layers
     this.#latest = latest
   }
@@ -32,7 +36,7 @@ export class Policy {
   #extend(step: Step): Policy {
     if (step instanceof Policy) {
       const layers = layersAfterRewrite(this.layers, step.layers)
-      return sizeOf(layers) === sizeOf(this.layers) ? this : new Policy(layers)
+      return sizeOf(layers) === sizeOf(this.layers) ? this : new Policy(layers, undefined, this.family)
     }
     const latest: Latest =
       'site' in step
@@ -41,6 +45,7 @@ export class Policy {
     return new Policy(
       [...latest.before, ...layersOf(latest.site, latest.paths, latest.isDerived, latest.isFormer)],
       latest,
+      this.family,
     )
   }
 }

@@ -10,7 +10,7 @@ export type Bytes = (text: string) => Uint8Array
 export type ValuesOf = (rules: readonly ValueRulePlan[], bytes: Bytes) => ValueMatcher
 
 /** By the numbers of `Method`. */
-const methodNames: string[] = []
+export const methodNames: string[] = []
 for (const [name, method] of Object.entries(Method)) methodNames[method] = name.toUpperCase()
 
 /** Tells where a client's address belongs. */

@@ -3,16 +3,18 @@ import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import type { DerivedGuard, ListenerGuards } from '../../../config/sites/derived-guards.ts'
 import { hasSettings, type PathMatch } from '../../../config/sites/policy.ts'
 import type { SiteIndex } from '../../../config/sites/site-index.ts'
-import { canonicalPath } from '../../../config/values/path.ts'
+import { hasPathConditions, leastSpecificFirst } from '../../../config/values/site-path.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
-import { hostNameIn, ruleReply, type Matcher } from './matcher.ts'
+import { hostNameIn, ruleReply, type Matcher, type RuleCache } from './matcher.ts'
+import { Fit, PathConditions, type TestedRequest } from './path-conditions.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { RewritePlan, RoutePlan } from './plan.ts'
 import { Policy, type SiteMatch } from './policy.ts'
 import { withoutPort, type ScopeClient } from './request-scope.ts'
 import { rewritesTarget, Rewriting } from './rewriting.ts'
+import { conditionPlanOf } from './rule-plan.ts'
 import { same } from './rules.ts'
 
 /** Undefined: no site applies. `bad-request`: servers disagree on the path, so its guards are not known. */
@@ -27,6 +29,8 @@ export interface PolicyListener {
   readonly derivedGuards?: ListenerGuards | undefined
 }
 
+/** Clients choose the combinations of paths with conditions. Beyond this many policies, all are built again. */
+const maxPolicies = 65_536
 const slash = 0x2f
 const slashPath = Uint8Array.of(slash)
 const noSites: readonly PreparedSite[] = []
@@ -37,26 +41,46 @@ class PreparedPath {
   readonly otherSpelling: PathMatch
   readonly rules: PathRules
   readonly #prefix: Uint8Array
+  /** Undefined: it has no conditions. A replay tests them in its own way. */
+  readonly #conditions: WeakMap<RuleCache, PathConditions> | undefined
 
   constructor(path: SitePath) {
     const prefix = path.path.replace(/\/+$/, '')
     this.exact = { path, isExact: true }
     this.otherSpelling = { path, isExact: false }
-    this.#prefix = ascii(prefix)
-    // As broad as a deny route that ignores case.
-    const route = { paths: [prefix], exactPaths: [], pathRegex: '', ignoreCase: true, respond: { status: 403 } }
+    this.#prefix = ascii(path.exact ? path.path : prefix)
+    this.#conditions = hasPathConditions(path) ? new WeakMap() : undefined
+    // As broad as a deny route that ignores case. Many servers also ignore a final slash.
+    const lists = path.exact
+      ? { paths: [], exactPaths: [prefix || '/', `${prefix}/`] }
+      : { paths: [prefix], exactPaths: [] }
+    const route = { ...lists, pathRegex: '', ignoreCase: true, respond: { status: 403 } }
     this.rules = new PathRules(route, 'match', ascii)
   }
 
-  /** Whether a path begins with the prefix byte for byte. */
+  /** Without a request, it is not known whether the conditions hold. */
+  fit(request: TestedRequest | undefined, target: Uint8Array, start: number, end: number): Fit {
+    if (this.#conditions === undefined) return Fit.all
+    if (request === undefined) return Fit.some
+    const { cache } = request.matcher
+    let conditions = this.#conditions.get(cache)
+    if (conditions === undefined) {
+      const plan = conditionPlanOf({ match: { pathsExact: [], ...this.exact.path.match! } })
+      this.#conditions.set(cache, (conditions = new PathConditions(plan, cache.valuesOf)))
+    }
+    return conditions.fit(request, target, start, end)
+  }
+
+  /** Whether a path begins with the prefix byte for byte, or is the exact path. */
   isSpelledIn(path: Uint8Array, start: number, end: number): boolean {
     const stop = start + this.#prefix.length
-    return stop <= end && (stop === end || path[stop] === slash) && same(path, start, stop, this.#prefix)
+    const isBelow = stop < end && path[stop] === slash && this.exact.path.exact !== true
+    return (stop === end || isBelow) && same(path, start, stop, this.#prefix)
   }
 }
 
 interface PreparedSite extends SiteMatch {
-  /** The shortest first. */
+  /** The least specific first. */
   readonly paths: readonly PreparedPath[]
   /** The `initialBit` of each path. With thousands of sites, reading their paths costs more than comparing them. */
   readonly initials: number
@@ -77,9 +101,7 @@ const preparedPaths = new WeakMap<SitePolicy, readonly PreparedPath[]>()
 
 function prepare(site: SitePolicy, isDerived: boolean, isFormer: boolean = false): PreparedSite {
   if (!preparedPaths.has(site)) {
-    const sorted = (site.paths ?? [])
-      .filter(hasSettings)
-      .sort((a, b) => canonicalPath(a.path).length - canonicalPath(b.path).length)
+    const sorted = leastSpecificFirst(site.paths).filter(hasSettings)
     preparedPaths.set(
       site,
       sorted.map((path) => new PreparedPath(path)),
@@ -104,7 +126,9 @@ function nameIn(names: { has(name: string): boolean }, host: string): string | u
 export class SiteMatcher {
   readonly #listener: PolicyListener
   readonly index: SiteIndex
-  readonly #empty = new Policy()
+  #empty = new Policy()
+  /** Reused, so that a request allocates nothing. */
+  #request: { -readonly [Key in keyof TestedRequest]: TestedRequest[Key] } | undefined
   /** Filled at first use. Its keys are names of sites' hosts, so clients cannot grow it. */
   readonly #byHost = new Map<string, readonly PreparedSite[]>()
   readonly #derived = new Map<DerivedGuard, readonly PreparedSite[]>()
@@ -125,6 +149,11 @@ export class SiteMatcher {
    * @param earlier the policy of a request that is routed again
    */
   match(head: Head, matcher: Matcher, routeIndex: number, client: ScopeClient, earlier?: Policy): PolicyResult {
+    if (this.#empty.family.size > maxPolicies) this.#forgetPolicies()
+    const request = (this.#request ??= { head, client, matcher })
+    request.head = head
+    request.client = client
+    request.matcher = matcher
     const isRouted = routeIndex !== ruleReply
     const host = isRouted ? matcher.hostOf(head) : hostNameIn(head)
     const { originalHost, originalTarget } = head
@@ -133,27 +162,32 @@ export class SiteMatcher {
     let policy: PolicyResult = earlier
     if (earlier === undefined && originalTarget !== undefined && this.#listener.rules !== undefined) {
       const target = ascii(originalTarget)
-      policy = this.policyAt(asked, this.#listener.routes[routeIndex], target, 0, target.length, isRouted)
+      policy = this.policyAt(asked, this.#listener.routes[routeIndex], target, 0, target.length, isRouted, request)
     }
-    policy = this.#matchHost(asked, isRouted, head, matcher, routeIndex, client, policy)
-    return asked === host ? policy : this.#matchHost(host, false, head, matcher, routeIndex, client, policy)
+    policy = this.#matchHost(asked, isRouted, request, routeIndex, policy)
+    return asked === host ? policy : this.#matchHost(host, false, request, routeIndex, policy)
+  }
+
+  #forgetPolicies(): void {
+    this.#empty = new Policy()
+    this.#byHost.clear()
+    this.#derived.clear()
   }
 
   #matchHost(
     host: string,
     derives: boolean,
-    head: Head,
-    matcher: Matcher,
+    request: TestedRequest,
     routeIndex: number,
-    client: ScopeClient,
     earlier: PolicyResult,
   ): PolicyResult {
     if (earlier === 'bad-request') return earlier
+    const { head, client, matcher } = request
     const { buffer, targetStart, targetEnd } = head
     const route = routeIndex < 0 ? undefined : this.#listener.routes[routeIndex]
     let policy = head.targetEmpty
-      ? this.policyAt(host, route, slashPath, 0, 1, derives)
-      : this.policyAt(host, route, buffer, targetStart, targetEnd, derives)
+      ? this.policyAt(host, route, slashPath, 0, 1, derives, request)
+      : this.policyAt(host, route, buffer, targetStart, targetEnd, derives, request)
     if (policy === undefined || policy === 'bad-request') return policy ?? earlier
     if (earlier !== undefined) policy = earlier.with(policy)
     const rewrite = route?.rewrite
@@ -166,7 +200,7 @@ export class SiteMatcher {
       .target(head, buffer, matcher, matcher.scopeOf(head, client, routeIndex))
     // The rewrite filter reports an error.
     if (target === undefined || typeof target === 'string') return policy
-    const rewritten = this.policyAt(host, route, target, 0, target.length, derives)!
+    const rewritten = this.policyAt(host, route, target, 0, target.length, derives, request)!
     return rewritten === 'bad-request' ? rewritten : policy.with(rewritten)
   }
 
@@ -176,14 +210,19 @@ export class SiteMatcher {
     return sites.length === 0 ? undefined : sites.reduce((policy, site) => policy.with(site), this.#empty)
   }
 
-  /** The policy for one target, without rewrites. @param host in lower case, without port and trailing dot */
+  /**
+   * The policy for one target, without rewrites.
+   * @param host in lower case, without port and trailing dot
+   * @param request without it, the paths with conditions add their guards, and lift none
+   */
   policyAt(
     host: string,
     route: RoutePlan | undefined,
     target: Uint8Array,
     start: number,
-    end: number,
+    targetEnd: number,
     derives = true,
+    request?: TestedRequest,
   ): PolicyResult {
     const own = this.#byHost.get(host) ?? this.#sitesOf(host)
     const derived = derives ? this.#derivedFor(host, route) : noSites
@@ -191,6 +230,7 @@ export class SiteMatcher {
     this.#readingCount = 0
     if (count === 0) return undefined
     let policy = this.#empty
+    let end = targetEnd
     for (let i = 0; i < count; i++) {
       const site = i < derived.length ? derived[i]! : own[i - derived.length]!
       if (site.isDerived && includesSite(own, site)) continue
@@ -201,9 +241,13 @@ export class SiteMatcher {
       if ((site.initials & initialsOf(this.#readings[0]!)) === 0) continue
       for (const path of site.paths) {
         if (!this.#matches(path.rules)) continue
+        const fit = path.fit(request, target, start, targetEnd)
+        if (fit === Fit.none) continue
         const normal = this.#readings[0]!
         const isExact =
-          path.isSpelledIn(target, start, end) && path.isSpelledIn(normal.source, normal.start, normal.end)
+          fit === Fit.all &&
+          path.isSpelledIn(target, start, end) &&
+          path.isSpelledIn(normal.source, normal.start, normal.end)
         policy = policy.with(isExact ? path.exact : path.otherSpelling)
       }
     }

@@ -14,6 +14,12 @@ export const siteRule: Translation<typeof siteRuleMessages> = {
   hostTaken:
     '{{host}} 호스트는 이미 {{site}} 사이트에 있습니다. 두 사이트를 합치거나 `listeners`를 서로 다르게 지정하세요',
   pathTwice: '{{path}} 경로와 같은 요청에 일치합니다. 두 항목을 합치세요',
+  pathsDifferInSecret:
+    '{{path}} 경로와 자격 증명만 다르며, 자격 증명으로는 경로를 구별할 수 없습니다. 두 값을 하나의 `regex`에 쓰거나 `routes`를 사용하세요',
+  conditionalRefusal:
+    '요청이 다른 경로에 먼저 일치하면 거부 규칙을 건너뛸 수 있습니다. 이 조건을 규칙 안으로 옮기거나 `deny`를 사용하세요',
+  refusalAfterStop:
+    '사이트나 더 짧은 경로의 규칙이 이 거부 규칙보다 먼저 목록을 끝냅니다. 그 규칙의 `stop`을 지우거나 거부 규칙을 그 앞으로 옮기세요',
   pathWildcard: '경로는 접두사이며 "*"는 와일드카드가 아닙니다. "/admin"은 "/admin/users"에도 일치합니다',
   pathEmptySegment: '빈 세그먼트가 있습니다. "/"를 하나만 쓰세요',
   liftsNothing:

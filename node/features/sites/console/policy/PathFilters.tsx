@@ -81,7 +81,7 @@ export function PathFilters({ site, around, hasOwnLimit, ...edited }: Props) {
       >
         <PartSettings
           {...edited}
-          around={{ ...around, sites: [...around.sites, parent], paths: shorterPaths(site, path.path) }}
+          around={{ ...around, sites: [...around.sites, parent], paths: shorterPaths(site, path) }}
         />
       </FoldingPart>
     </div>

@@ -4,10 +4,11 @@ import { siteGuardNames } from '../../../../config/values/guards.ts'
 import { same } from '../../../../config/values/same.ts'
 import type { FilterContext } from '../../http/filter.ts'
 import type { Head } from '../../http/message/head.ts'
-import { hostNameIn } from '../../route/matcher.ts'
+import { hostNameIn, type Matcher } from '../../route/matcher.ts'
+import type { TestedRequest } from '../../route/path-conditions.ts'
 import type { RoutePlan } from '../../route/plan.ts'
 import type { Policy } from '../../route/policy.ts'
-import { withoutPort } from '../../route/request-scope.ts'
+import { withoutPort, type ScopeClient } from '../../route/request-scope.ts'
 import type { RulePlan } from '../../route/rule-plan.ts'
 import type { PolicyResult, SiteMatcher } from '../../route/site-matcher.ts'
 import { editedHeaders } from '../../rules/rule-headers.ts'
@@ -41,22 +42,24 @@ function bodyLimitOf(policy: Policy | undefined): number {
 }
 
 type SiteContext = Pick<FilterContext, 'policy' | 'route'> & {
-  readonly listener: Pick<FilterContext['listener'], 'sites'>
+  readonly listener: Pick<FilterContext['listener'], 'sites' | 'matcher'>
 }
 
 export class GuardedPaths {
   readonly #sites: SiteMatcher
+  readonly #matcher: Matcher
   readonly #policy: Policy
   readonly #route: RoutePlan | undefined
 
   /** Undefined: no site of the request has paths. */
-  static of({ listener: { sites }, policy, route }: SiteContext): GuardedPaths | undefined {
+  static of({ listener: { sites, matcher }, policy, route }: SiteContext): GuardedPaths | undefined {
     if (sites === undefined || policy?.layers.some(({ site }) => site.paths?.length) !== true) return undefined
-    return new GuardedPaths(sites, policy, route)
+    return new GuardedPaths(sites, matcher, policy, route)
   }
 
-  private constructor(sites: SiteMatcher, policy: Policy, route: RoutePlan | undefined) {
+  private constructor(sites: SiteMatcher, matcher: Matcher, policy: Policy, route: RoutePlan | undefined) {
     this.#sites = sites
+    this.#matcher = matcher
     this.#policy = policy
     this.#route = route
   }
@@ -69,15 +72,25 @@ export class GuardedPaths {
   }
 
   /** @param keepsExceptions as after a rewrite, the exceptions of the request's own path still hold */
-  isGuarded(head: Head, target: Uint8Array, keepsExceptions = true): boolean {
+  isGuarded(head: Head, client: ScopeClient, target: Uint8Array, keepsExceptions = true): boolean {
     const { originalHost } = head
-    if (originalHost !== undefined && this.#isGuardedOn(withoutPort(originalHost), true, target, keepsExceptions))
+    const request = { head, client, matcher: this.#matcher }
+    if (
+      originalHost !== undefined &&
+      this.#isGuardedOn(withoutPort(originalHost), true, request, target, keepsExceptions)
+    )
       return true
-    return this.#isGuardedOn(hostNameIn(head), originalHost === undefined, target, keepsExceptions)
+    return this.#isGuardedOn(hostNameIn(head), originalHost === undefined, request, target, keepsExceptions)
   }
 
-  #isGuardedOn(host: string, derives: boolean, target: Uint8Array, keepsExceptions: boolean): boolean {
-    const other = this.#sites.policyAt(host, this.#route, target, 0, target.length, derives)
+  #isGuardedOn(
+    host: string,
+    derives: boolean,
+    request: TestedRequest,
+    target: Uint8Array,
+    keepsExceptions: boolean,
+  ): boolean {
+    const other = this.#sites.policyAt(host, this.#route, target, 0, target.length, derives, request)
     return addsGuard(this.#policy, keepsExceptions && typeof other === 'object' ? this.#policy.with(other) : other)
   }
 }

@@ -140,7 +140,10 @@ export class OtherPaths {
     )
     return guarded.paths.some((path) => {
       const canonical = canonicalPath(path, Reading.ignoreCase)
-      return prefixes.some((prefix) => canonical.startsWith(prefix)) && guarded.isGuarded(this.#probe, ascii(path))
+      return (
+        prefixes.some((prefix) => canonical.startsWith(prefix)) &&
+        guarded.isGuarded(this.#probe, this.#client, ascii(path))
+      )
     })
   }
 
