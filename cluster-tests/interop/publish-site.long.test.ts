@@ -294,5 +294,8 @@ testWith(
   )
 
   await task('site-remove', 5)
-  t.deepEqual((await config()).document, before.document)
+  // The next site can use the ACME account.
+  const { document } = await config()
+  t.deepEqual({ ...document, acme: undefined }, { ...before.document, acme: undefined })
+  t.like(document.acme, { accounts: [{ name: 'main' }, undefined], certificates: [undefined] })
 })
