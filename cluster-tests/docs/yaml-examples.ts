@@ -6,6 +6,7 @@
 import { parseAllDocuments } from 'yaml'
 import { parseSettings } from '../../appliance-image/settings/read.ts'
 import { idleRouteFields } from '../../node/config/rules/route-fields.ts'
+import { redirectLoops } from '../../node/changes/redirect-loops/loops.ts'
 import { submissionErrors } from '../../node/config/submission/submission.ts'
 import { parseYaml, readYaml } from '../../node/config/yaml/yaml.ts'
 import { codeIn, readPage, type Code } from './manual-pages.ts'
@@ -35,7 +36,11 @@ function problemsOfDocument(value: unknown): string[] {
   const result = parseYaml(JSON.stringify(value))
   return describe(
     result.ok
-      ? [...submissionErrors(revisionOf(result.document)), ...idleRouteFields(expandedOf(result.document))]
+      ? [
+          ...submissionErrors(revisionOf(result.document)),
+          ...redirectLoops(revisionOf(result.document)),
+          ...idleRouteFields(expandedOf(result.document)),
+        ]
       : result.problems,
   )
 }

@@ -53,7 +53,7 @@ frontend formats
   bind 127.0.0.1:@formats
   capture request header Origin len 100
   http-request redirect location /login?to=%[path] if { path_beg /private }
-  http-request redirect prefix / drop-query append-slash code 301 if { path_beg /docs }
+  http-request redirect prefix / drop-query append-slash code 301 if { path_beg /docs } !{ hdr(x-stay) -m found }
   http-request redirect prefix /en set-cookie lang=en if { path /home }
   http-request redirect prefix https://%[hdr(host),regsub(^www\.,,i)] if { hdr_beg(host) www. }
   http-request redirect location /new/%[path,field(3,/)] if { path_beg /old/ }

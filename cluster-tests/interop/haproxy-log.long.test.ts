@@ -43,7 +43,7 @@ const cases: Record<string, Case> = {
   challenge: { lines: login },
   login: { lines: login, request: getAs('kim:wrong', '/'), differs: { TR: '-1' } },
   denied: { lines: `http-request deny\n${web}` },
-  redirect: { lines: 'http-request redirect location /new' },
+  redirect: { lines: 'http-request redirect location https://b.test/new' },
   'no-server': { lines: `${web} disabled` },
   refused: { lines: 'server one 127.0.0.1:@closed' },
   'connect-timeout': { lines: 'timeout connect 500ms\nserver one 127.0.0.1:@full' },

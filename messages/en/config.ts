@@ -17,6 +17,18 @@ export const configMessages = defineMessages('config', {
   noHostBits: 'a network address with no host bits set ({{network}})',
 
   // Variables in header values and redirect targets.
+  nginxVariable: 'has the unknown variable {{name}}, which is from nginx; write {{own}}',
+  literalVariable:
+    'has {{name}}, which would be sent as text; add `variables: true` to send its value, or `variables: false` to send the text',
+  literalNginxVariable:
+    'has nginx’s variable {{name}}, which would be sent as text; write {{own}} and add `variables: true`, or add `variables: false` to send the text',
+  literalName:
+    'has "$" before a name, which would be sent as text; add `variables: true` for a variable (docs/reference/variables.md), or `variables: false` to send the text',
+  takesNoVariables: 'has {{name}}, but this field takes no variables; {{remedy}}',
+  useSetResponse: 'set the header in `headers.setResponse`, with `variables: true`, or with `false` to send the text',
+  useTemplateField: 'use `location` in a redirect and `target` in a rewrite, with "$$" for a dollar sign',
+  useOwnValue: 'write the value itself, or put the text into `secret` to send it as it is',
+  useFixedAttribute: 'write the value itself. An empty `to` in `cookieDomain` binds a cookie to the request’s host',
   unknownVariable: 'has the unknown variable {{name}}; write "$$" for a dollar sign, or use one of: {{names}}',
   tooManyVariables: 'has more than {{max}} variables',
 

@@ -250,12 +250,10 @@ export const rulesMessages = defineMessages('rules', {
     '{{port}} is the port of this listener itself, which causes a redirect loop; expected the port of an https listener, usually 443',
   redirectWrongScheme:
     '{{port}} is the port of this listener itself, which uses {{protocol}}; set `port` to the port of an {{scheme}} listener',
-  redirectPathLoop:
-    '{{path}} matches this route again, which causes a redirect loop; put a route for it before this one',
-  redirectHostLoop:
-    '{{host}} matches this route again, which causes a redirect loop; remove it from `hosts`, or put a route for it before this one',
   redirectLoop:
-    'redirects to the requested URL, which causes a redirect loop; expected another `scheme`, `host`, `port`, `path` or `prefix`',
+    'redirects requests in a loop ({{urls}} …); change its target, put a route for the target before it, or limit it with `match.pathsExact`',
+  siteRedirectLoop:
+    'redirects requests in a loop ({{urls}} …); change its target, or redirect only one path and not those below it, with `exact: true` in an entry of `paths`',
 
   // Routes.
   pathWildcard:

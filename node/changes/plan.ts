@@ -12,6 +12,7 @@ import type { ChangeContext, ClusterContext } from './context.ts'
 import { allEffects } from './effects/accept-query.ts'
 import type { Effect } from './effects/schemas.ts'
 import { madeFrom, operationalStateSteps, overwrittenObjects, rebase, type Draft } from './rebase.ts'
+import { loopSteps } from './redirect-loops/loops.ts'
 import type { IntendedRefusals, Outlook } from './review/outlook.ts'
 import { emptyDocument, submissionProblems, unfitHere } from './validation.ts'
 import { newUnreadableSecrets, resealed } from './sealed-values.ts'
@@ -64,6 +65,7 @@ export async function planChange(
   // This is slow and precedes authorization, so only administrators can cause it.
   if (source === 'written' && isUserWithRole(principal, 'administrator'))
     await inSlices(submissionSteps(context.state().active.next(request.document)))
+  if (source === 'written') await inSlices(loopSteps(context.state().active.next(request.document)))
   await inSlices(operationalStateSteps(request, context.state()))
   const checked = checkChange(context, request)
   if (!('next' in checked)) return checked

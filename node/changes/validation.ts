@@ -11,6 +11,7 @@ import { isUserWithRole, type Principal } from './authorization/principal.ts'
 import { entriesWhere, perPart } from '../config/values/per-part.ts'
 import { refusedAddresses } from '../operations/alarms/refused-addresses.ts'
 import { takenFromCluster } from './cluster-endpoints.ts'
+import { redirectLoops } from './redirect-loops/loops.ts'
 import { missingLists } from './missing-lists.ts'
 import type { ClusterContext } from './context.ts'
 import { fieldProblem } from '../config/problem-text.ts'
@@ -54,6 +55,7 @@ export function submissionProblems(draft: Revision, context: ClusterContext, pri
   return [
     ...unfitHere(draft, context),
     ...submissionErrors(draft, context.state().active),
+    ...redirectLoops(draft, context.state().active),
     ...takenFromCluster(draft, context),
     ...refusedAddresses(draft.stored, context.state()),
     ...sockets,

@@ -3,6 +3,7 @@ import { readApart } from '../api/core/document.ts'
 import { inSlices } from '../base/slices/slices.ts'
 import { parseSharing } from '../config/parts.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { loopSteps, redirectLoops } from '../changes/redirect-loops/loops.ts'
 import { standaloneErrors } from '../config/submission/submission.ts'
 import { frozen } from '../config/values/frozen.ts'
 import { unknownFiles } from '../services/files/references.ts'
@@ -48,6 +49,11 @@ export async function readConfiguration(
   const document = frozen(value as ConfigurationDocument)
   const revision = active?.next(document) ?? new Revision(document)
   await inSlices(revision.expand())
-  const problems = [...standaloneErrors(revision), ...(files === undefined ? [] : unknownFiles(revision, files))]
+  await inSlices(loopSteps(revision))
+  const problems = [
+    ...standaloneErrors(revision),
+    ...redirectLoops(revision),
+    ...(files === undefined ? [] : unknownFiles(revision, files)),
+  ]
   return problems.length === 0 ? { revision } : errorOf(inline?.locate(problems) ?? problems)
 }

@@ -214,7 +214,7 @@ const login = (redirect: string) =>
   haproxy(`http-request auth unless { http_auth(u) }\n${redirect}`, 'userlist u\nuser kim insecure-password a').at('/a')
 
 test('bug: a redirect that follows a login keeps the login', (t) => {
-  for (const route of [behindLogin('/x'), login('http-request redirect location /x code 301')]) {
+  for (const route of [behindLogin('/x'), login('http-request redirect location https://b.test/x code 301')]) {
     t.truthy(route?.auth)
     t.like(route, { redirect: undefined, rules: [{ redirect: { status: 301 } }] })
   }

@@ -3,6 +3,7 @@ import { bigipMessages } from '../../messages/en/bigip.ts'
 import { coded, textOf, type Message } from '../../messages/message.ts'
 import { additionKey } from '../config/change/addition.ts'
 import { withoutInheritance } from '../config/inheritance/replacement.ts'
+import { literalVariablesOf } from '../config/submission/literal-variables.ts'
 import { validateDocument, type ValidationResult } from '../config/validate.ts'
 import { withLineFeeds } from '../config/values/text.ts'
 import { toYaml } from '../config/yaml/yaml.ts'
@@ -87,8 +88,17 @@ function withOwnGroups(result: ValidationResult): ValidationResult {
   return converted === result.document ? result : validateDocument(converted)
 }
 
+/** The importers mark what has variables, so any other `$` was literal in the source too. */
+function withLiteralTexts(result: ValidationResult): ValidationResult {
+  if (!result.ok || literalVariablesOf(result.document).length === 0) return result
+  const document = structuredClone(result.document)
+  for (const { owner } of literalVariablesOf(document))
+    if (owner !== undefined) Object.assign(owner, { variables: false })
+  return validateDocument(document)
+}
+
 function conversionOf(format: Format, draft: Draft, validated: ValidationResult, options: ConvertOptions): Conversion {
-  const result = withOwnGroups(validated)
+  const result = withOwnGroups(withLiteralTexts(validated))
   const { name = format, entries } = options
   const notes = draft.notes.toSorted((a, b) => Number(b.blocks === true) - Number(a.blocks === true))
   const common = { format, notes, certificates: [...draft.certificates.values()] }

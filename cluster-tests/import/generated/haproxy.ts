@@ -39,7 +39,7 @@ export function requestRule(draw: Draw): string {
     'deny',
     'deny deny_status 410',
     'allow',
-    `redirect location ${to}%[path] code 307`,
+    `redirect location https://moved.test${to}%[path] code 307`,
     'return status 200 content-type text/plain lf-string "at %[path]"',
   ])
   return `http-request ${draw.oneOf([change, `${change} ${condition(draw)}`, `${verdict} ${condition(draw)}`])}`

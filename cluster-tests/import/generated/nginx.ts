@@ -21,7 +21,8 @@ function step(draw: Draw, from: string): string {
   const rewrite = `rewrite ^${from}/(.*)$ ${to}/$1${draw.oneOf(['', '', '?view=full', '?'])}`
   return draw.oneOf([
     `${rewrite};`,
-    `${rewrite} ${draw.oneOf(['last', 'break', 'redirect'])};`,
+    // A redirect leaves the site, where two of them could make a loop.
+    draw.oneOf([`${rewrite} last;`, `${rewrite} break;`, `${rewrite.replace(' /', ' https://moved.test/')} redirect;`]),
     `if (${test}) { ${rewrite} last; }`,
     `if (${test}) { set $zone inner; }`,
     `if (${test}) { return ${reply}; }`,

@@ -12,6 +12,7 @@ import { withoutManaged } from '../../config/change/managed.ts'
 import { parseSharing } from '../../config/parts.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import { frozen } from '../../config/values/frozen.ts'
+import { loopSteps } from '../../changes/redirect-loops/loops.ts'
 import { submissionSteps } from '../../config/submission/submission.ts'
 import { inSlices, inTurn } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
@@ -76,8 +77,9 @@ export async function readDocument(body: unknown, known?: Revision): Promise<Val
 }
 
 /** Does the slow part of a document's submission checks and warnings in slices. */
-export function prepareChecks(draft: Revision): Promise<void> {
-  return inSlices(submissionSteps(draft))
+export async function prepareChecks(draft: Revision): Promise<void> {
+  await inSlices(submissionSteps(draft))
+  await inSlices(loopSteps(draft))
 }
 
 /** Validates a body as a part that is laid over the users' objects of `known`. Otherwise as `readDocument`. */

@@ -188,7 +188,8 @@ function withPath(site: SiteEntry, listener: Listener, path: EntryPath, inherite
     ...withSettings(path.rewrite === undefined ? inherited : withoutPathChanges(inherited), path),
     ...(limit !== undefined && { maxRequestBodyBytes: limit }),
   }
-  if (!hasTarget(path) && !concerns(path, 'rewrite')) return route
+  // An inherited prefix keeps its translation of responses, which also covers the redirects that leave this path.
+  if (!hasTarget(path) && route.rewrite?.prefix === inherited.rewrite?.prefix) return route
   return withPrefixInResponses(route, source, inherit<RewriteResponse>('rewriteResponse', [listener, site, route]))
 }
 

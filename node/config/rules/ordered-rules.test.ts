@@ -115,14 +115,6 @@ test('rules are refused where no request is parsed', (t) => {
   t.deepEqual(refused({ ...passing, rules: [{ hosts: ['b.test'], ...deny }] }), [])
 })
 
-test('a certain redirect loop is refused, unless an earlier rule can end it', (t) => {
-  const redirect = { path: '/login' }
-  const exception = { paths: ['/login'], setPath: { value: '/other' } }
-  t.deepEqual(refused({ rules: [{ redirect }] }), ['rules/0/redirect/path'])
-  t.deepEqual(refused(onRoute({ rules: [{ redirect }] })), ['routes/0/rules/0/redirect/path'])
-  t.deepEqual(refused({ rules: [exception], routes: [{ name: 'a', paths: ['/login'], redirect }] }), [])
-})
-
 test('an unreachable rule and a reroute loop get warnings', (t) => {
   const rules = [{ setPath: { value: '/a/b' }, next: 'reroute' }]
   t.deepEqual(refused({ rules }), ['rules/0/next'])

@@ -1,4 +1,4 @@
-/** Tests that redirect loops are refused, and that similar redirects without a loop are accepted. */
+/** Tests that a redirect to the listener's own port with another scheme is refused. */
 import test from 'ava'
 import { validateDocument } from '../validate.ts'
 
@@ -25,34 +25,6 @@ function problems(routes: readonly object[], listener: object = {}): string[] {
 const https = { protocol: 'https', port: 443, tls: { certificates: ['a'] } }
 
 for (const [what, routes, listener, expected] of [
-  ['a redirect to nowhere else', [{ redirect: {} }], {}, /^0\/redirect: redirects to the requested URL/],
-  [
-    'with another status only',
-    [{ paths: ['/a'], redirect: { status: 308 } }],
-    {},
-    /^0\/redirect: redirects to the requested URL/,
-  ],
-  [
-    'to the scheme that there is',
-    [{ redirect: { scheme: 'https' } }],
-    https,
-    /^0\/redirect: redirects to the requested URL/,
-  ],
-  ['to the port that there is', [{ redirect: { port: 80 } }], {}, /^0\/redirect: redirects to the requested URL/],
-  [
-    'to its own path',
-    [{ redirect: { path: '/maintenance' } }],
-    {},
-    /^0\/redirect\/path: \/maintenance matches this route again/,
-  ],
-  ['to a path below its own', [{ paths: ['/old'], redirect: { path: '/old/new' } }], {}, /^0\/redirect\/path: /],
-  ['to a prefix below its own', [{ paths: ['/a'], redirect: { prefix: '/a/b' } }], {}, /^0\/redirect\/prefix: /],
-  [
-    'to a host of its own',
-    [{ hosts: ['a.example', 'www.a.example'], redirect: { host: 'www.a.example' } }],
-    {},
-    /^0\/redirect\/host: www\.a\.example matches this route again/,
-  ],
   [
     'of a listener to its own port',
     [],
@@ -88,48 +60,6 @@ for (const [what, routes, listener, expected] of [
 for (const [what, routes, listener] of [
   ['to https', [{ redirect: { scheme: 'https' } }], {}],
   ['everything to https', [], { redirectToHttps: 443 }],
-  ['to another host, wherever that is', [{ redirect: { host: 'new.example' } }], {}],
-  [
-    'to a host that an earlier route takes',
-    [
-      { hosts: ['www.a.example'], pool: 'web' },
-      { hosts: ['a.example', 'www.a.example'], redirect: { host: 'www.a.example' } },
-    ],
-    {},
-  ],
-  [
-    'to a page that an earlier route takes',
-    [{ match: { pathsExact: ['/maintenance'] }, pool: 'web' }, { redirect: { path: '/maintenance' } }],
-    {},
-  ],
-  [
-    'to a page that an earlier route may take',
-    [{ match: { pathRegex: '^/m' }, pool: 'web' }, { redirect: { path: '/maintenance' } }],
-    {},
-  ],
-  [
-    'to a prefix of which an earlier route takes a part',
-    [
-      { paths: ['/a/b'], pool: 'web' },
-      { paths: ['/a'], redirect: { prefix: '/a/b' } },
-    ],
-    {},
-  ],
-  ['to the path above', [{ paths: ['/a/a'], redirect: { prefix: '/a' } }], {}],
-  ['after a POST to the same page', [{ match: { methods: ['POST'] }, redirect: { status: 303 } }], {}],
-  ['to the same page without its query', [{ match: { query: [{ name: 'utm' }] }, redirect: { keepQuery: false } }], {}],
-  [
-    'with a cookie that was missing',
-    [
-      {
-        match: { cookies: [{ name: 'seen', not: true }] },
-        headers: { setResponse: [{ name: 'Set-Cookie', value: 'seen=1' }] },
-        redirect: {},
-      },
-    ],
-    {},
-  ],
-  ['behind a port that is mapped', [{ hosts: ['a.example'], redirect: { host: 'a.example' } }], { port: 8080 }],
 ] as [string, object[], object][]) {
   test(`accepted: ${what}`, (t) => t.deepEqual(problems(routes, listener), []))
 }

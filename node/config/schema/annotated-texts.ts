@@ -18,6 +18,7 @@ export interface AnnotatedText {
 
 type Change = (found: AnnotatedText) => string
 type Select = (annotations: Annotations) => boolean
+type Test = (text: string) => boolean
 /** Returns `value` itself if no text in it changes. */
 type Visit = (value: unknown, field: string, parent: unknown, change: Change) => unknown
 
@@ -25,13 +26,19 @@ type Visit = (value: unknown, field: string, parent: unknown, change: Change) =>
 const maxUnindexedItems = 16
 
 /** Undefined: the schema has no selected field. */
-function visitOf(schema: SchemaNode, select: Select, administratorOnly?: AdministratorOnly): Visit | undefined {
+function visitOf(
+  schema: SchemaNode,
+  select: Select,
+  test: Test,
+  administratorOnly?: AdministratorOnly,
+): Visit | undefined {
   const annotations = { ...(administratorOnly && { administratorOnly }), ...annotationsOf(schema) }
   if (select(annotations)) {
     if (schema.type !== 'string') throw new Error(`only a text can have the annotations ${JSON.stringify(annotations)}`)
-    return (text, field, parent, change) => change({ text: text as string, field, annotations, parent })
+    return (text, field, parent, change) =>
+      test(text as string) ? change({ text: text as string, field, annotations, parent }) : text
   }
-  const visitItem = schema.items && visitOf(schema.items, select, annotations.administratorOnly)
+  const visitItem = schema.items && visitOf(schema.items, select, test, annotations.administratorOnly)
   if (visitItem !== undefined) {
     const hasTexts = (item: unknown): boolean => {
       let count = 0
@@ -50,7 +57,7 @@ function visitOf(schema: SchemaNode, select: Select, administratorOnly?: Adminis
     }
   }
   const children = Object.entries(schema.properties ?? {}).flatMap(([key, child]) => {
-    const visit = visitOf(child, select, annotations.administratorOnly)
+    const visit = visitOf(child, select, test, annotations.administratorOnly)
     return visit === undefined ? [] : [{ key, visit }]
   })
   if (children.length === 0) return undefined
@@ -66,14 +73,20 @@ function visitOf(schema: SchemaNode, select: Select, administratorOnly?: Adminis
 }
 
 /** Makes a function that replaces each selected text of a valid document. Unchanged objects keep their identity. */
-export function textMapper(select: Select): (document: AnyDocument, change: Change) => AnyDocument {
-  const visit = visitOf(ConfigurationDocument as unknown as SchemaNode, select)
+export function textMapper(
+  select: Select,
+  test: Test = () => true,
+): (document: AnyDocument, change: Change) => AnyDocument {
+  const visit = visitOf(ConfigurationDocument as unknown as SchemaNode, select, test)
   return (document, change) => (visit?.(document, '', undefined, change) ?? document) as AnyDocument
 }
 
-/** Makes a function that lists the selected texts of a valid document, in the document's order. */
-export function textFinder(select: Select): (document: AnyDocument) => AnnotatedText[] {
-  const map = textMapper(select)
+/**
+ * Makes a function that lists the selected texts of a valid document, in the document's order.
+ * @param test of the text. The entries of a long list that have none which passes are visited only once.
+ */
+export function textFinder(select: Select, test?: Test): (document: AnyDocument) => AnnotatedText[] {
+  const map = textMapper(select, test)
   return (document) => {
     const texts: AnnotatedText[] = []
     map(document, (found) => {

@@ -1,5 +1,6 @@
 /** Configuration schema for HTTP messages: Via, body limits, error pages, response rewrites, connection reuse. */
 import Type, { type Static } from 'typebox'
+import { configMessages } from '../../../messages/en/config.ts'
 import { FieldName, ReplyHeaders } from './base/headers.ts'
 import { inheriting } from './base/inheriting.ts'
 import { bodyPattern } from './base/health.ts'
@@ -13,6 +14,7 @@ import {
   PrintableText,
   ShortHeaderValue,
   Switch,
+  type Annotations,
 } from './base/parts.ts'
 import { forTraffic, httpTraffic } from './base/traffic.ts'
 
@@ -21,17 +23,22 @@ export const errorStatuses = [400, 401, 403, 404, 408, 413, 414, 417, 421, 429, 
 
 export const maxErrorPageBytes = 65_536
 
-const replacements = (description: string) =>
+const replacements = (description: string, annotations: Annotations<string> = {}) =>
   Type.Array(
     Type.Object(
       {
         from: PrintableText(1024, 'Value in the member’s response.'),
-        to: Type.String({ pattern: printablePattern, maxLength: 1024, description: 'Replacement sent to the client.' }),
+        to: annotated(
+          Type.String({ pattern: printablePattern, maxLength: 1024, description: 'Replacement sent to the client.' }),
+          annotations,
+        ),
       },
       { ...closed, description: 'One replacement.' },
     ),
     { maxItems: 16, default: [], description: `${description} The first entry that matches is used.` },
   )
+
+const fixedAttribute = { literal: configMessages.useFixedAttribute() }
 
 const cookieFlag = (flag: string) =>
   Type.Optional(Type.Boolean({ description: `Adds (true) or removes (false) the ${flag} flag. Left out: unchanged.` }))
@@ -55,8 +62,9 @@ const RewriteResponse = Type.Object(
     ),
     cookieDomain: replacements(
       'Replaces the Domain attribute of Set-Cookie; an empty `to` removes it. Case and a leading dot are ignored.',
+      fixedAttribute,
     ),
-    cookiePath: replacements('Replaces a prefix of the Path attribute of Set-Cookie.'),
+    cookiePath: replacements('Replaces a prefix of the Path attribute of Set-Cookie.', fixedAttribute),
     cookieSecure: Type.Optional(
       Type.Boolean({
         description: 'Adds (true) or removes (false) the Secure flag of every Set-Cookie. Left out: unchanged.',
@@ -92,11 +100,14 @@ export const ErrorPage = Type.Object(
     }),
     contentType: ShortHeaderValue('text/html; charset=utf-8', 'Content-Type of the page.'),
     headers: ReplyHeaders,
-    body: Type.String({
-      pattern: bodyPattern,
-      maxLength: maxErrorPageBytes,
-      description: 'The page, at most 64 KiB in UTF-8.',
-    }),
+    body: annotated(
+      Type.String({
+        pattern: bodyPattern,
+        maxLength: maxErrorPageBytes,
+        description: 'The page, at most 64 KiB in UTF-8.',
+      }),
+      { literal: 'text' },
+    ),
     variables: Switch(
       false,
       'true: the body can have `$status` and `$request_id`, which are escaped for `contentType`, and needs `$$` for a dollar sign.',

@@ -1,7 +1,8 @@
 /** Configuration schema for the redirects and fixed responses of routes and rules. */
 import Type, { type Static } from 'typebox'
 import { bodyPattern } from './base/health.ts'
-import { closed, OneOf, Port, ShortHeaderValue, Switch } from './base/parts.ts'
+import { configMessages } from '../../../messages/en/config.ts'
+import { annotated, closed, OneOf, Port, ShortHeaderValue, Switch } from './base/parts.ts'
 import { cleanPathPattern } from './route-match.ts'
 import { ReplyHeaders } from './base/headers.ts'
 
@@ -10,7 +11,9 @@ export const locationPattern = '^([/$?]|[a-z][a-z0-9+.-]*://)[!-~]*$'
 
 /** The new path or prefix of a redirect or rewrite. */
 export const CleanPath = (description: string) =>
-  Type.String({ pattern: cleanPathPattern, maxLength: 2048, description })
+  annotated(Type.String({ pattern: cleanPathPattern, maxLength: 2048, description }), {
+    literal: configMessages.useTemplateField(),
+  })
 
 export const Redirect = Type.Object(
   {
@@ -52,8 +55,7 @@ export const Redirect = Type.Object(
   },
   {
     ...closed,
-    description:
-      'Responds with a redirect. One that always loops to its own route is refused; loops through `location`, DNS or port mappings are not detected.',
+    description: 'Responds with a redirect. One that causes a loop is refused; see docs/listeners/routing.md.',
   },
 )
 export type Redirect = Static<typeof Redirect>
@@ -63,12 +65,15 @@ export const Respond = Type.Object(
     status: Type.Integer({ minimum: 200, maximum: 599, default: 200, description: 'Status code of the response.' }),
     contentType: ShortHeaderValue('text/plain; charset=utf-8', 'Content-Type of the body.'),
     headers: ReplyHeaders,
-    body: Type.String({
-      default: '',
-      pattern: bodyPattern,
-      maxLength: 16_384,
-      description: 'The body, at most 16 KiB in UTF-8; none with status 204, 205 and 304.',
-    }),
+    body: annotated(
+      Type.String({
+        default: '',
+        pattern: bodyPattern,
+        maxLength: 16_384,
+        description: 'The body, at most 16 KiB in UTF-8; none with status 204, 205 and 304.',
+      }),
+      { literal: 'text' },
+    ),
     variables: Switch(false, 'true: the body can have variables, which are escaped for `contentType`.'),
     close: Switch(
       false,

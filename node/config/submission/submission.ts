@@ -4,7 +4,7 @@
  */
 import { prependProblems } from '../rules/bgp.ts'
 import { ProblemList } from '../schema/complete.ts'
-import type { Problem } from '../schema/document.ts'
+import type { ExpandedDocument, Problem } from '../schema/document.ts'
 import { reachableGuards } from './reachable-guards.ts'
 import { redirectedGuards } from './redirected-guards.ts'
 import { pathProblems } from './route-paths.ts'
@@ -20,6 +20,7 @@ import { addressRanges } from './address-ranges.ts'
 import { idlePoolFieldErrors, idlePoolFieldWarnings } from './idle-pool-fields.ts'
 import { idleRules } from './idle-rules.ts'
 import { emptyPaths, idleSiteSettings } from './idle-site-settings.ts'
+import { literalVariableErrors } from './literal-variables.ts'
 import { uncheckedPrimaries } from './unchecked-primaries.ts'
 import { unusedBackups } from './unused-backups.ts'
 import { siteGapsOf, unenforcedSiteErrors, unenforcedSiteWarnings } from './unenforced-sites.ts'
@@ -39,7 +40,17 @@ export function* submissionSteps(draft: Revision): Steps {
  * @param applied the active revision; what it has already does not block other changes
  */
 export function submissionErrors(revision: Revision, applied?: Revision): Problem[] {
-  return problemsOfExpanded(revision.expansion, () => allErrors(revision, applied))
+  return problemsOf(revision, applied, () => allErrors(revision, applied))
+}
+
+/** The errors of the stored form, and what `check` finds in the expanded one. */
+function problemsOf(
+  { stored, expansion }: Revision,
+  applied: Revision | undefined,
+  check: (document: ExpandedDocument) => Problem[],
+): Problem[] {
+  const problems = [...literalVariableErrors(stored, applied?.stored), ...problemsOfExpanded(expansion, check)]
+  return problems.slice(0, ProblemList.limit)
 }
 
 function allErrors(revision: Revision, applied?: Revision): Problem[] {
@@ -53,7 +64,7 @@ function allErrors(revision: Revision, applied?: Revision): Problem[] {
 
 /** Why `haechi run` refuses a valid document. */
 export function standaloneErrors(revision: Revision): Problem[] {
-  return problemsOfExpanded(revision.expansion, (document) => [
+  return problemsOf(revision, undefined, (document) => [
     ...featureRules.flatMap((rules) => rules.standaloneErrors?.(document) ?? []),
     ...trafficErrors(revision),
   ])
@@ -63,7 +74,7 @@ function trafficErrors(revision: Revision, applied?: Revision): Problem[] {
   const [document, current] = [revision.expanded, applied?.expanded]
   const ofFeatures = featureRules.flatMap((rules) => [
     ...(rules.submissionErrors?.(document, current) ?? []),
-    ...(rules.derivedErrors?.(document, problemsOf) ?? []),
+    ...(rules.derivedErrors?.(document, problemsOfValue) ?? []),
   ])
   return [
     ...pathProblems(document, current),
@@ -75,7 +86,7 @@ function trafficErrors(revision: Revision, applied?: Revision): Problem[] {
 
 /** What is wrong or unwise in a document that is stored or accepted. Sealed secrets are not examined. */
 export const warningsOf = (revision: Revision): Problem[] =>
-  problemsOfExpanded(revision.expansion, () => allWarnings(revision))
+  problemsOf(revision, undefined, () => allWarnings(revision))
 
 function allWarnings(revision: Revision): Problem[] {
   const document = revision.expanded
@@ -99,7 +110,7 @@ function allWarnings(revision: Revision): Problem[] {
   ].slice(0, ProblemList.limit)
 }
 
-function problemsOf(value: unknown): Problem[] {
+function problemsOfValue(value: unknown): Problem[] {
   const result = checkDocument(value)
   return result.ok ? submissionErrors(new Revision(result.document)) : result.problems
 }

@@ -1,6 +1,7 @@
 /** Templates: text with `$name`, `${name}`, `${header.NAME}` or `$1`, and `$$` for a dollar sign. Pure. */
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
+import { counterpartOf } from './nginx-variables.ts'
 
 /** Short values that are kept until the response. docs/reference/variables.md says what each variable holds. */
 const variableNames = [
@@ -128,6 +129,16 @@ export function bodyTemplateOf(body: string): string {
   return body.replaceAll(/\$\$|\$(?=\{haechi_reference\})/g, () => '$$')
 }
 
+/** `$$`, a name in braces, a bare name, or other text. */
+const tokens = /\$\$|\$\{([^${}]{0,160})\}|\$(\d|\w*)|[^$]+/g
+
+/** The names that a text would have as a template, whether or not they are variables. */
+export const namesIn = (text: string): string[] =>
+  [...text.matchAll(tokens)].flatMap(([, braced, bare]) => braced ?? bare ?? [])
+
+/** A variable as a template has it. */
+export const spelled = (name: string): string => (/^\w+$/.test(name) ? `$${name}` : `\${${name}}`)
+
 function named<Name extends string>(names: readonly Name[], name: string): Variable<Name> | undefined {
   const variable = names.find((known) => known === name)
   return variable === undefined ? undefined : { variable }
@@ -141,10 +152,17 @@ function parse<Name>(
 ): Template<Name> {
   const parts: ({ text: string } | Variable<Name>)[] = []
   let count = 0
-  for (const [whole, braced, bare] of value.matchAll(/\$\$|\$\{([^${}]{0,160})\}|\$(\d|\w*)|[^$]+/g)) {
+  for (const [whole, braced, bare] of value.matchAll(tokens)) {
     const name = braced ?? bare
     const part = name === undefined ? { text: whole === '$$' ? '$' : whole } : find(name)
-    if (part === undefined) return invalid(configMessages.unknownVariable({ name: JSON.stringify(whole), names }))
+    if (part === undefined) {
+      const [own, written] = [counterpartOf(name!), JSON.stringify(whole)]
+      return invalid(
+        own !== undefined && find(own) !== undefined
+          ? configMessages.nginxVariable({ name: written, own: JSON.stringify(spelled(own)) })
+          : configMessages.unknownVariable({ name: written, names }),
+      )
+    }
     if (name !== undefined && ++count > max) return invalid(configMessages.tooManyVariables({ max }))
     parts.push(part)
   }

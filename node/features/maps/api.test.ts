@@ -24,7 +24,7 @@ test('a map is added, edited, searched and looked up, and cannot be removed whil
   t.deepEqual((await send('GET', '/m/lookup?key=x-y')).body, { value: null, entry: null })
 
   const { maps } = node.state().document
-  const routes = [{ name: 'r', redirect: { location: '/${map.m}' } }]
+  const routes = [{ name: 'r', paths: ['/old'], redirect: { location: '/${map.m}' } }]
   await putConfig(t.context, { ...document, maps, listeners: [{ ...listener, routes }] }, revision())
   problemOf(t, await send('DELETE', '/m'), 409, 'in-use')
   await putConfig(t.context, { ...document, maps }, revision())

@@ -1,7 +1,16 @@
 /** Maps: named tables from a key to a value. */
 import Type, { type Static } from 'typebox'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
-import { closed, oneLinePattern, Name, OneOf, OptionalField, Switch, TextLine } from '../../config/schema/base/parts.ts'
+import {
+  annotated,
+  closed,
+  oneLinePattern,
+  Name,
+  OneOf,
+  OptionalField,
+  Switch,
+  TextLine,
+} from '../../config/schema/base/parts.ts'
 import { mapsMessages } from './messages/en.ts'
 
 /** `entries` and `patterns` count all maps together. `depth`: maps that use each other. */
@@ -9,6 +18,8 @@ export const mapLimits = { maps: 1000, entries: 150_000, patterns: 1000, depth: 
 
 const Text = (description: string, minLength = 0) =>
   Type.String({ pattern: oneLinePattern, minLength, maxLength: 1024, description })
+
+const Result = (description: string) => annotated(Text(description), { literal: 'text' })
 
 export const MapEntry = Type.Object(
   {
@@ -19,7 +30,7 @@ export const MapEntry = Type.Object(
       TextLine(512, 'Matches a key in which this regular expression is found; syntax in docs/reference/variables.md.'),
     ),
     network: Type.Optional(Text('Matches a key that is an IP address in this network (CIDR), or this address.', 1)),
-    value: Text('The result. With `regex`, `$0` to `$9` are its captures and `$$` is a dollar sign.'),
+    value: Result('The result. With `regex`, `$0` to `$9` are its captures and `$$` is a dollar sign.'),
   },
   { ...closed, description: 'An entry. It has exactly one of `exact`, `prefix`, `suffix`, `regex` and `network`.' },
 )
@@ -34,7 +45,7 @@ export const NamedMap = Type.Object(
         'What is looked up: a text with variables, such as `$host`. With `$path`, `$host`, `$host$path` or `$tls_server_name`, entries are normalized as in routes, and the first of two equal ones wins. With `$client_ip` or `$server_ip`, an IPv6 address can have any spelling. Left out: only scripts use the map.',
       ),
     ),
-    default: Type.Optional(Text('The result if no entry matches. Left out: an empty text.')),
+    default: Type.Optional(Result('The result if no entry matches. Left out: an empty text.')),
     ignoreCase: Switch(
       false,
       'true: `exact`, `prefix` and `suffix` ignore the case of ASCII letters. A `regex` uses `(?i)`.',

@@ -4,6 +4,7 @@
  */
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { messageAt, type Message } from '../../../messages/message.ts'
+import { redirectLoops } from '../../changes/redirect-loops/loops.ts'
 import { idleRouteFields } from '../../config/rules/route-fields.ts'
 import type { Problem } from '../../config/schema/document.ts'
 import { idlePoolFieldErrors, idlePoolFieldWarnings } from '../../config/submission/idle-pool-fields.ts'
@@ -47,13 +48,18 @@ function faultOf(problem: Problem, document: Part): Fault {
   return { steps, values, cause: messageAt(problem, 'message') }
 }
 
+function refusingLoops(result: ValidationResult): ValidationResult {
+  const problems = result.ok ? redirectLoops(new Revision(result.document)) : []
+  return problems.length === 0 ? result : { ok: false, problems }
+}
+
 /** Validates the draft, and repairs it where its parts have an origin. Contradictions between parts remain problems. */
 export function validateRepairing(draft: Draft): ValidationResult {
   fitPortRanges(draft)
   for (const route of draft.listeners.flatMap((listener) => listOf(listener, 'routes'))) redirectAfterLogin(route)
   for (let round = 0; ; round++) {
     const document = draft.document()
-    const result = validateDocument(document)
+    const result = refusingLoops(validateDocument(document))
     const expanded = result.ok ? new Revision(result.document).expanded : undefined
     const idle = expanded ? idleRouteFields(expanded) : []
     const idleInPools = expanded ? [...idlePoolFieldErrors(expanded), ...idlePoolFieldWarnings(expanded)] : []

@@ -60,7 +60,7 @@ const cases: [title: string, server: string, results: Record<string, string>][] 
   ],
   [
     '$request_uri is the original target, and is not escaped in a redirect',
-    `rewrite ^/a /b?x=1; location /b { ${pass}$request_uri; } location / { return 302 /login?next=$request_uri; }`,
+    `rewrite ^/a /b?x=1; location /b { ${pass}$request_uri; } location /c { return 302 /login?next=$request_uri; }`,
     { '/a': '/a', '/c?d&e': '302 /login?next=/c?d&e' },
   ],
   [

@@ -1,4 +1,5 @@
 /** Values with nginx's variables as templates. Pure. */
+import { nginxVariables } from '../../config/values/nginx-variables.ts'
 import { captureMap, captureTemplate } from './captures.ts'
 import { expand, readsOf, type Context } from './context.ts'
 import type { Directive } from './lines.ts'
@@ -13,35 +14,6 @@ export type Variables = Pick<
   /** The number of maps that the value is inside of. */
   readonly depth?: number
 }
-
-const counterparts = new Map(
-  Object.entries({
-    remote_addr: 'client_ip',
-    binary_remote_addr: 'client_ip',
-    proxy_protocol_addr: 'client_ip',
-    remote_port: 'client_port',
-    host: 'host',
-    http_host: 'http_host',
-    scheme: 'scheme',
-    server_addr: 'server_ip',
-    server_http_version: 'http_version',
-    server_port: 'port',
-    request_id: 'request_id',
-    request_method: 'method',
-    request_uri: 'request_uri',
-    raw_request_uri: 'raw_request_uri',
-    uri: 'decoded_path',
-    document_uri: 'decoded_path',
-    args: 'query',
-    is_args: 'is_args',
-    query_string: 'query',
-    content_type: 'header.content-type',
-    content_length: 'header.content-length',
-    ssl_protocol: 'tls_version',
-    ssl_server_name: 'tls_server_name',
-    ssl_alpn_protocol: 'tls_alpn',
-  }),
-)
 
 const ofTarget = /^((document_)?uri|(is_)?args|query_string|arg_.*)$/
 
@@ -79,7 +51,7 @@ function variableOf(name: string, context: Variables): string | undefined {
   if (isTooEarly && (name.startsWith('route__') || (context.isRewritten && ofTarget.test(name)))) return undefined
   if (/^(route|listener)__/.test(name)) return name.replace(/^[a-z]+__/, 'var.')
   if (name === 'uri' && context.isRaw) return 'raw_path'
-  if (counterparts.has(name)) return counterparts.get(name)
+  if (nginxVariables.has(name)) return nginxVariables.get(name)
   if (name === 'proxy_add_x_forwarded_for') {
     const key = '${header.x-forwarded-for}'
     const entries = [{ exact: '', value: '$client_ip' }]

@@ -9,11 +9,12 @@ import { same } from '../../../config/values/same.ts'
 import type { NodeContext } from '../../core/context.ts'
 import { inSlices, inTurn } from '../../../base/slices/slices.ts'
 import type { CheckedChange } from '../../../changes/plan.ts'
+import { redirectLoops } from '../../../changes/redirect-loops/loops.ts'
 import { hasRole, type UserPrincipal } from '../../../changes/authorization/principal.ts'
 import type { Revision } from '../../../config/revision/revision.ts'
 
 export function draftWarnings(draft: Revision, context: NodeContext): Problem[] {
-  return [...warningsOf(draft), ...context.memoryWarnings(draft)]
+  return [...warningsOf(draft), ...redirectLoops(draft), ...context.memoryWarnings(draft)]
 }
 
 /** The warnings about routes that a change adds. Indexes may shift, so warnings are compared without them. */
@@ -43,5 +44,5 @@ export function storedWarnings(revision: Revision, principal: UserPrincipal, con
     const sealer = opensSecrets ? sealerOf(context.directory) : undefined
     return warningsOf(sealer ? revision.next(withOpenedPasswords(revision.stored, sealer, () => {})) : revision)
   })
-  return [...warnings, ...context.memoryWarnings(revision)]
+  return [...warnings, ...redirectLoops(revision), ...context.memoryWarnings(revision)]
 }

@@ -4,7 +4,9 @@ import { coded } from '../../../../messages/message.ts'
 import { inStored } from '../../../config/expansion/origins.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { hazardsOf, unreadyKinds } from '../../../changes/effects/hazards.ts'
+import { redirectLoops } from '../../../changes/redirect-loops/loops.ts'
 import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
+import type { Problem } from '../../../config/schema/document.ts'
 import { filesHelp, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { Failure } from '../../core/terminal.ts'
@@ -21,7 +23,8 @@ export function addCheckCommand(config: Command, { terminal, print }: CommandCon
       const file = paths.join(', ')
       const result = await readFiles(paths, terminal)
       const empty = new Revision({ haechi: 1, vips: [], pools: [], listeners: [] })
-      const problems = result.ok ? result.locate(submissionErrors(empty.next(result.document))) : result.problems
+      const errorsOf = (draft: Revision): Problem[] => [...submissionErrors(draft), ...redirectLoops(draft)]
+      const problems = result.ok ? result.locate(errorsOf(empty.next(result.document))) : result.problems
       if (!result.ok || problems.length > 0) {
         print(command, { valid: false, problems }, () => '')
         throw failure(problemLines(problems))

@@ -1,6 +1,7 @@
 /** Configuration schema for header edits. */
 import Type, { type Static } from 'typebox'
-import { closed, headerNamePattern, headerValuePattern, Switch, TextLine } from './parts.ts'
+import { configMessages } from '../../../../messages/en/config.ts'
+import { annotated, closed, headerNamePattern, headerValuePattern, Switch, TextLine } from './parts.ts'
 import { headerPurposes, HeaderSecret, MaybeCredential } from './secret.ts'
 
 export const statusPattern = '^[1-5]([0-9]{2}|xx)$'
@@ -13,7 +14,10 @@ export const ReplyHeaders = Type.Optional(
     Type.Object(
       {
         name: FieldName('Header name.'),
-        value: Type.String({ pattern: headerValuePattern, maxLength: 4096, description: 'Literal header value.' }),
+        value: annotated(
+          Type.String({ pattern: headerValuePattern, maxLength: 4096, description: 'Literal header value.' }),
+          { literal: configMessages.useSetResponse() },
+        ),
       },
       { ...closed, description: 'One header of the response.' },
     ),
@@ -30,13 +34,16 @@ const SetHeader = Type.Object(
   {
     name: FieldName('Header name.'),
     value: MaybeCredential(
-      Type.String({ default: '', pattern: headerValuePattern, maxLength: 4096, description: 'Header value.' }),
+      annotated(
+        Type.String({ default: '', pattern: headerValuePattern, maxLength: 4096, description: 'Header value.' }),
+        { literal: 'header' },
+      ),
     ),
     secret: HeaderSecret(headerPurposes.sent, 'value'),
     variables: Type.Optional(
       Type.Boolean({
         description:
-          'true: the value can have variables, such as `$client_ip` (docs/reference/variables.md). Left out: the value is literal text.',
+          'true: the value can have variables, such as `$client_ip` (docs/reference/variables.md). false: it is literal text; in the console, start the line with `[literal]`. Left out: it is literal text, and is refused if it has `$` before a name.',
       }),
     ),
     append: Switch(
@@ -84,7 +91,7 @@ export const HeaderEdits = Type.Object(
       maxItems: 32,
       default: [],
       description:
-        'Response headers to set, such as Strict-Transport-Security. They also apply to redirects, errors and other responses that Haechi generates. Those keep their Content-Type and Location, and errors also Cache-Control and Retry-After. A 101 response is edited, but 100 and 103 are not.',
+        'Response headers to set, such as Strict-Transport-Security. They also apply to redirects, errors and other responses that Haechi generates. Those keep their Content-Type and Location, and errors also Cache-Control and Retry-After, and get no CDN-Cache-Control or Surrogate-Control. A 101 response is edited, but 100 and 103 are not.',
     }),
     removeResponse: Type.Array(FieldName(''), {
       maxItems: 32,

@@ -77,7 +77,10 @@ const ProbeHeader = Type.Object(
   {
     name: Type.String({ pattern: headerNamePattern, minLength: 1, maxLength: 128, description: 'Header name.' }),
     value: MaybeCredential(
-      Type.String({ default: '', pattern: headerValuePattern, maxLength: 1024, description: 'Header value.' }),
+      annotated(
+        Type.String({ default: '', pattern: headerValuePattern, maxLength: 1024, description: 'Header value.' }),
+        { literal: configMessages.useOwnValue() },
+      ),
     ),
     secret: HeaderSecret('check-password', 'value'),
   },

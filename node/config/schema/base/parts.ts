@@ -150,6 +150,11 @@ export interface Annotations<Value = unknown> {
   readonly refuses?: true
   /** A value in a list of headers or the like. Viewers get a mask if the entry is named like a credential. */
   readonly credential?: true
+  /**
+   * The text is sent as it is, so a variable in it is a mistake (`../../submission/literal-variables.ts`). `header` and
+   * `text`: unless a field `variables` around it says otherwise. A message: there is no such field, and this is the remedy.
+   */
+  readonly literal?: 'header' | 'text' | Message
   /** Error messages do not quote the value, although it is not sealed. */
   readonly hidden?: true
   /** Only administrators can change the field, and the certificates and pools that it names. */

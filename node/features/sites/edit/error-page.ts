@@ -17,10 +17,15 @@ export function setErrorPage(draft: SiteDraft, page: NonNullable<EditBody['error
   const present = entry?.errorPages ?? []
   const statuses = [...new Set(given ?? (body === '' ? present.flatMap((one) => one.statuses) : outageStatuses))]
   const old = present.find((one) => one.statuses.join() === statuses.join())
-  const { contentType = old?.contentType, variables = old?.variables === true } = page
-  const isSame = old?.body === body && old.contentType === contentType && (old.variables === true) === variables
+  const { contentType = old?.contentType, variables = old?.variables } = page
+  const isSame = old?.body === body && old.contentType === contentType && old.variables === variables
   if (statuses.length === 0 || isSame) return
-  const fields = { statuses, body, ...(contentType !== undefined && { contentType }), ...(variables && { variables }) }
+  const fields = {
+    statuses,
+    body,
+    ...(contentType !== undefined && { contentType }),
+    ...(variables !== undefined && { variables }),
+  }
   const others = present
     .map((one) => ({ ...one, statuses: one.statuses.filter((status) => !statuses.includes(status)) }))
     .filter((one) => one.statuses.length > 0)

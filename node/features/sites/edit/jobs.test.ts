@@ -74,7 +74,7 @@ test('an error page gets a type and variables, and keeps them until they are cha
   t.like(set.sites![0]!.errorPages, [page])
   t.like(edited(set, { errorPage: { body: '[$status]' } }).sites![0]!.errorPages, [{ ...page, body: '[$status]' }])
   const literal = edited(set, { errorPage: { body: page.body, variables: false } })
-  t.like(literal.sites![0]!.errorPages, [{ ...page, variables: undefined }])
+  t.like(literal.sites![0]!.errorPages, [{ ...page, variables: false }])
 })
 
 test('a site that shares its pool gets a copy, and the other site keeps its settings', (t) => {

@@ -83,7 +83,9 @@ export const rewriteResponse: FilterFactory = (context) => {
   const settings = settingsOf(context, 'rewriteResponse')
   const redirectPools = route?.rewritesRedirects === true ? pools : undefined
   if (settings === undefined && redirectPools === undefined) return undefined
-  const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools, route?.rewrite?.prefix !== undefined)
+  // The prefix of an exact path becomes a `target`.
+  const replacesPrefix = (route?.rewrite?.prefix ?? route?.rewrite?.target) !== undefined
+  const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools, replacesPrefix)
   return {
     usesVariables: true,
     ...(redirectPools && { onArrival: noteTarget }),

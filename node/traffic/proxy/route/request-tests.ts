@@ -16,6 +16,8 @@ for (const [name, method] of Object.entries(Method)) methodNames[method] = name.
 /** Tells where a client's address belongs. */
 export class ClientLookup {
   readonly locator: ClientLocator
+  /** For predictions: called when a condition tests the client's address. */
+  onRead: (() => void) | undefined
   #source: Uint8Array | undefined
   #sourceBytes: readonly number[] = []
 
@@ -24,6 +26,7 @@ export class ClientLookup {
   }
 
   isFrom(sources: readonly Network[], source: Uint8Array): boolean {
+    this.onRead?.()
     // A client sends many requests, so parse its address only once.
     if (source !== this.#source) {
       this.#source = source

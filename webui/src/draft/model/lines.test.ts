@@ -78,3 +78,9 @@ test('a line that starts with [secret] has a secret in place of its value', (t) 
   const rules = [{ name: 'X-Api-Key', not: true, secret: 'sealed:abc' }]
   t.deepEqual(rulesOf(ruleLines(rules)), rules)
 })
+
+test('`[literal]` sends a variable as text', (t) => {
+  const text = '[literal 2xx] A: $host'
+  t.deepEqual(fieldsOf(text), [{ name: 'A', value: '$host', variables: false, statuses: ['2xx'] }])
+  t.is(fieldLines(fieldsOf(text)), text)
+})

@@ -59,13 +59,27 @@ export function templateRulesOf(text: string): TemplateRule[] {
   return rulesOf(text).map(({ name, ...rule }) => ({ value: name, ...rule }))
 }
 
-/** `Name: value`, as in a request. With `append`, `secret`, `membersOnly`, `statuses` and `omitEmpty`: `+ [secret members 2xx] Name?: value`. */
+/** `Name: value`, as in a request. With `append`, `secret`, `membersOnly`, `variables: false` (`[literal]`), `statuses` and `omitEmpty`: `+ [secret members 2xx] Name?: value`. */
 export function fieldLines(fields: readonly NamedValue[]): string {
   return fields.map(fieldLine).join('\n')
 }
 
-function fieldLine({ name, value, secret, append, statuses = [], omitEmpty, membersOnly }: NamedValue): string {
-  const words = [...(secret === undefined ? [] : ['secret']), ...(membersOnly === true ? ['members'] : []), ...statuses]
+function fieldLine({
+  name,
+  value,
+  secret,
+  append,
+  statuses = [],
+  omitEmpty,
+  membersOnly,
+  variables,
+}: NamedValue): string {
+  const words = [
+    ...(secret === undefined ? [] : ['secret']),
+    ...(variables === false ? ['literal'] : []),
+    ...(membersOnly === true ? ['members'] : []),
+    ...statuses,
+  ]
   const condition = words.length === 0 ? '' : `[${words.join(' ')}] `
   return `${append === true ? '+ ' : ''}${condition}${name}${omitEmpty === true ? '?' : ''}: ${secret ?? value}`
 }
@@ -78,7 +92,7 @@ export function fieldsOf(text: string, before: readonly NamedValue[] = []): Name
     const [, condition = '', name = '', optional, value = ''] =
       /^(?:\[([^\]]*)\]\s*)?([^:]*?)(\?)?\s*(?::\s*(.*))?$/s.exec(line) ?? []
     const words = condition.split(/[\s,]+/).filter((word) => word !== '')
-    const statuses = words.filter((word) => word !== 'members' && word !== 'secret')
+    const statuses = words.filter((word) => !['members', 'secret', 'literal'].includes(word))
     const isSecret = words.includes('secret')
     const field = {
       name,
@@ -88,6 +102,7 @@ export function fieldsOf(text: string, before: readonly NamedValue[] = []): Name
           (/\$\d/.test(value) && before.some((other) => other.name === name && other.variables === true))) && {
           variables: true,
         }),
+      ...(words.includes('literal') && { variables: false }),
       ...(append && { append }),
       ...(optional !== undefined && { omitEmpty: true }),
       ...(words.includes('members') && { membersOnly: true }),
@@ -99,7 +114,7 @@ export function fieldsOf(text: string, before: readonly NamedValue[] = []): Name
 
 /** The variables of node/config/values/variables.ts. A group needs braces, because `$5` is often a price. */
 const variable =
-  /\$\{?((client|tls|geo)_\w+|host|http_(host|version)|scheme|port|server_ip|request_(id|uri)|method|path|query|is_args)\b|\$\{(\d\}|(header|cookie|map)\.)/
+  /\$\{?((client|tls|geo|raw)_\w+|decoded_path|host|http_(host|version)|scheme|port|server_ip|request_(id|uri)|method|path|query|is_args)\b|\$\{(\d\}|(header|cookie|map|var|decoded)\.)/
 
 /** One `from to` pair per line, as in nginx. */
 export function replacementLines(replacements: readonly Replacement[]): string {

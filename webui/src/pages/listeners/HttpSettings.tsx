@@ -196,7 +196,7 @@ export function ErrorPageFields({ pointer, value: pages = [], onChange }: Editor
             pointer={`${pointer}/${at}/variables`}
             textKey="http.pageVariables"
             value={page.variables === true}
-            onChange={(on) => onChange(pages.with(at, withOptional(page, 'variables', on || undefined)))}
+            onChange={(variables) => change(at, { variables })}
           />
           <ReplyHeadersField
             pointer={`${pointer}/${at}/headers`}

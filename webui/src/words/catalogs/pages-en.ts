@@ -546,7 +546,7 @@ export const pagesEn = {
     byStatusHint:
       'Only for some statuses: [2xx 301] Name: value. Only for responses of members: [members] Name: value.',
     fieldsHint:
-      'One per line: Name: value, with variables such as $client_ip or ${1}. + Name keeps existing headers; Name? omits an empty value; [secret] Name encrypts it.',
+      'One per line: Name: value, with variables such as $client_ip or ${1}. + Name keeps existing headers; Name? omits an empty value; [secret] Name encrypts it; [literal] Name sends a $ as text.',
     removeHint: 'Header names.',
     removeRequestMatching: 'Remove request headers by pattern',
     removeResponseMatching: 'Remove response headers by pattern',

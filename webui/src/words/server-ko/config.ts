@@ -15,6 +15,19 @@ export const config: Translation<typeof configMessages> = {
   prefixLength: '0~{{max}} 사이의 프리픽스 길이',
   noHostBits: '{{network}}처럼 프리픽스 뒤의 비트가 0인 네트워크',
 
+  nginxVariable: '{{name}}은(는) nginx의 변수입니다. 대신 {{own}}을(를) 사용하세요',
+  literalVariable:
+    '{{name}}이(가) 텍스트 그대로 전송됩니다. 값을 보내려면 `variables: true`를, 텍스트를 보내려면 `variables: false`를 추가하세요',
+  literalNginxVariable:
+    'nginx의 변수 {{name}}이(가) 텍스트 그대로 전송됩니다. {{own}}(으)로 바꾸고 `variables: true`를 추가하거나, 텍스트를 보내려면 `variables: false`를 추가하세요',
+  literalName:
+    '"$" 뒤의 이름이 텍스트 그대로 전송됩니다. 변수(docs/reference/variables.md)라면 `variables: true`를, 텍스트를 보내려면 `variables: false`를 추가하세요',
+  takesNoVariables: '{{name}}이(가) 있지만 이 필드에는 변수를 쓸 수 없습니다. {{remedy}}',
+  useSetResponse:
+    '`headers.setResponse`에서 `variables: true`로 헤더를 설정하세요. 텍스트를 보내려면 `false`로 설정하세요',
+  useTemplateField: '리디렉션에서는 `location`을, 재작성에서는 `target`을 사용하고, 달러 기호는 "$$"로 쓰세요',
+  useOwnValue: '값을 직접 쓰거나, 텍스트를 그대로 보내려면 `secret`에 넣으세요',
+  useFixedAttribute: '값을 직접 쓰세요. `cookieDomain`의 `to`를 비우면 쿠키가 요청의 호스트에 한정됩니다',
   unknownVariable:
     '알 수 없는 변수 {{name}}이(가) 있습니다. 달러 기호는 "$$"로 쓰고, 변수는 다음 중에서 사용하십시오: {{names}}',
   tooManyVariables: '변수는 {{max}}개까지 쓸 수 있습니다.',

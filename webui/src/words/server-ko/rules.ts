@@ -231,12 +231,10 @@ export const rules: Translation<typeof rulesMessages> = {
     '{{port}}은(는) 이 리스너 자신의 포트이므로 클라이언트가 끝없이 리디렉션됩니다. https 리스너의 포트(보통 443)를 입력하십시오.',
   redirectWrongScheme:
     '{{port}}은(는) {{protocol}}을(를) 쓰는 이 리스너 자신의 포트입니다. `port`에 {{scheme}} 리스너의 포트를 입력하십시오.',
-  redirectPathLoop:
-    '{{path}}을(를) 이 라우트가 다시 처리하므로 클라이언트가 끝없이 리디렉션됩니다. 이 경로를 처리할 라우트를 앞에 두십시오.',
-  redirectHostLoop:
-    '{{host}}을(를) 이 라우트가 다시 처리하므로 클라이언트가 끝없이 리디렉션됩니다. `hosts`에서 제거하거나 이 호스트를 처리할 라우트를 앞에 두십시오.',
   redirectLoop:
-    '요청한 곳으로 되돌아가므로 클라이언트가 끝없이 리디렉션됩니다. 다른 `scheme`, `host`, `port`, `path`, `prefix`를 지정하십시오.',
+    '요청이 끝없이 리디렉션됩니다({{urls}} …). 대상을 바꾸거나, 대상을 처리하는 라우트를 앞에 두거나, `match.pathsExact`로 범위를 좁히세요',
+  siteRedirectLoop:
+    '요청이 끝없이 리디렉션됩니다({{urls}} …). 대상을 바꾸거나, `paths` 항목에 `exact: true`를 써서 하위 경로 없이 한 경로만 리디렉션하세요',
 
   pathWildcard:
     '경로는 접두사이며 "*"는 와일드카드가 아닙니다. `paths`의 "/api"는 "/api/users"와 일치합니다. 패턴에는 `match.pathRegex`를 사용하세요.',
