@@ -4,6 +4,7 @@ import type { EntryPath } from '../schema/site.ts'
 import { contains, readNetwork } from '../values/cidr.ts'
 import { without, type Fields } from '../values/fields.ts'
 import { hasPathConditions } from '../values/site-path.ts'
+import { withoutSlash } from '../values/path.ts'
 import { completed } from './complete.ts'
 import { shapes } from './shapes.ts'
 
@@ -40,8 +41,6 @@ export function bothOf(a: Match, b: Match): Match | undefined {
   }
   return completed<Match>(shapes.match, result)
 }
-
-const withoutSlash = (path: string): string => path.replace(/\/+$/, '')
 
 /**
  * A route for a prefix, narrowed to the path itself. What replaces its prefix then replaces the whole path.

@@ -58,11 +58,6 @@ function hasPort(listener: Listener, port: number): boolean {
   return port >= listener.port && port <= lastPortOf(listener)
 }
 
-/** Strips trailing slashes, so that `/api/` and `/api` compare as the same prefix. */
-export function withoutSlash(path: string): string {
-  return path.replace(/\/+$/, '')
-}
-
 /** Whether a route certainly matches this path by a prefix or an exact path, given that its other conditions match. */
 function matchesPath({ paths, match }: Route, path: string): boolean {
   const { pathsExact = [], pathRegex } = match ?? {}

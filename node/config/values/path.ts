@@ -181,3 +181,6 @@ export function canonicalPathPattern(pattern: string, reading = 0): string {
     return byte === undefined ? token : `(?:%${byte.toUpperCase()})`
   })
 }
+
+/** Strips trailing slashes, so that `/api/` and `/api` compare as the same prefix. */
+export const withoutSlash = (path: string): string => path.replace(/\/+$/, '')

@@ -46,7 +46,7 @@ const StaticFiles = Type.Object(
       }),
     ),
     fallback: Path(
-      'The file to serve when none is found, such as `/index.html`. A name with a dot gets an HTML page with status 200 only if the request’s Accept lists `text/html`, and otherwise 404. The file gets no cache lifetime from `headers`.',
+      'The file to serve when none is found, such as `/index.html`. A name with a dot gets an HTML page with status 200 only if the request’s Accept lists `text/html`, and otherwise 404. An HTML page gets no cache lifetime from `headers`.',
     ),
     status: Type.Optional(
       Type.Integer({

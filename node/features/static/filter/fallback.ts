@@ -11,7 +11,7 @@ const otherLifetimes = ['cdn-cache-control', 'surrogate-control', 'expires'].map
 const noCache = ascii('Cache-Control: private, no-cache\r\n')
 const noStore = ascii('Cache-Control: no-store\r\n')
 
-/** Set if the response is the fallback. */
+/** Set if the response is a fallback in HTML. */
 export const servesFallback = new ExchangeSlot<true>()
 
 /**
@@ -27,7 +27,7 @@ export function asksForPage(path: string | undefined, head: Head): boolean {
 }
 
 /**
- * The fallback stands in for a file that may exist after the next deployment, so the lifetime that `headers` gives to
+ * The page has the URL of a file that may exist after the next deployment, so the lifetime that `headers` gives to
  * the files of its path must not apply to it.
  */
 export const fallbackCaching: FilterFactory = ({ route }) =>

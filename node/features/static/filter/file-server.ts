@@ -59,8 +59,8 @@ export class FileServer {
   readonly #hasPool: boolean
   /** A directory without an index file gets 403, unless the default lookups have somewhere else to go. */
   readonly #needsIndex: boolean
-  /** The fallback is an HTML page with status 200, which a client that wants another file would take for that file. */
-  readonly #hasApplicationPage: boolean
+  /** The fallback is an HTML page, and not a stand-in such as a default image. */
+  readonly #hasFallbackPage: boolean
   #notFound: LocalReply | undefined
 
   constructor(context: FilterContext, settings: StaticSettings, root: Root, counters: Float64Array) {
@@ -84,7 +84,7 @@ export class FileServer {
         .slice(1)
         .toLowerCase(),
     )
-    this.#hasApplicationPage = status === 200 && fallbackType?.startsWith('text/html') === true
+    this.#hasFallbackPage = fallbackType?.startsWith('text/html') === true
     this.#otherRoutes = new OtherRoutes(context)
     this.#guardedPaths = GuardedPaths.of(context)
     this.#hasPool = context.pools.length > 0 || Boolean(context.route!.poolMap)
@@ -120,7 +120,9 @@ export class FileServer {
       const step = this.#steps[search.step]!
       if (step.kind === 'index' && !search.foundDirectory) continue
       if (step.kind !== 'index' && search.foundDirectory && this.#needsIndex) break
-      if (step.kind === 'fallback' && this.#hasApplicationPage && !asksForPage(search.requestPath, head)) break
+      // With status 200, a client would take the page for the file that it has asked for.
+      const isPage = step.kind === 'fallback' && this.#hasFallbackPage && this.#asFallback.status === 200
+      if (isPage && !asksForPage(search.requestPath, head)) break
       const path = pathOfStep(step, search.filePath)
       if (path === undefined) continue
       const entry = loaded ?? this.#root.find(path)
@@ -186,7 +188,7 @@ export class FileServer {
         ? undefined
         : this.#refuse(exchange, 'method-not-allowed', staticFilesMessages.method)
     this.#counters[kind === 'fallback' ? Result.fallback : Result.file]!++
-    if (kind === 'fallback') servesFallback.set(exchange, true)
+    if (kind === 'fallback' && this.#hasFallbackPage) servesFallback.set(exchange, true)
     const type = this.#types.get(file.extension) ?? this.#settings.defaultType
     const { route, listener } = this.#context
     if ((route!.responseRules ?? listener.plan.responseRules) !== undefined)

@@ -320,5 +320,7 @@ test('bug: neither the fallback nor a 404 gets the cache lifetime of the files',
   }
   t.regex(await get(proxy, '/assets/a.js'), /^HTTP\/1.1 404.*\nCache-Control: no-store\r/s)
   t.notRegex(await get(proxy, '/assets/a.js'), /max-age/)
+  const standIn = proxyWith([{ static: { ...files, fallback: '/app.css' }, headers: caching('max-age=60') }])
+  t.regex(await get(standIn, '/themes/dark.css'), /\nCache-Control: max-age=60\r/)
   t.regex(await get(proxyWith([{ static: files, headers: caching('no-store') }]), '/a'), /Cache-Control: no-store\r/)
 })

@@ -1,5 +1,5 @@
 /** Request rules as the workers need them, and the parts that they share with routes. Pure. */
-import { withoutSlash } from '../../../config/rules/redirect.ts'
+import { withoutSlash } from '../../../config/values/path.ts'
 import type { Redirect, ValueRule } from '../../../config/schema/route.ts'
 import type { Rule, RuleCondition } from '../../../config/schema/rule.ts'
 import { readNetwork } from '../../../config/values/cidr.ts'
