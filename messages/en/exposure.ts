@@ -29,7 +29,8 @@ export const exposureMessages = defineMessages('exposure', {
   removed: 'Listener {{listener}}: {{urls}} would be served without {{guard}}.',
   added: 'Listener {{listener}}: {{urls}} would get {{guard}}.',
   bypassed: 'Listener {{listener}}: {{urls}} would be a way around {{guard}}, which protects {{guarded}}.',
-  withPaths: '{{effect}} To guard it too, add this to the `paths` of site {{host}}: {{paths}}',
+  bypassedByMount:
+    'Listener {{listener}}: {{urls}} would be a way around {{guard}}, which protects {{guarded}}. To guard it too, add this to the `paths` of site {{host}}: {{paths}}',
   widened: 'Listener {{listener}}: {{guard}} would admit further clients to {{urls}}.',
   wayAround: '{{urls}} on listener {{listener}} is served without {{guard}}',
   unknownGuarded:

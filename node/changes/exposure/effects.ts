@@ -403,7 +403,7 @@ class Assessment {
       isHard: kind !== 'access-widened',
       message:
         kind === 'guard-bypassed' && exampleOf(guarded) !== exampleOf(open)
-          ? withRemedy(exposureMessages.bypassed({ ...all, guarded: exampleOf(guarded) }), first)
+          ? bypassMessage({ ...all, guarded: exampleOf(guarded) }, first)
           : isWider
             ? exposureMessages.widened(all)
             : exposureMessages.removed(all),
@@ -412,9 +412,11 @@ class Assessment {
 }
 
 /** Guards are never copied to a mount, so its author gets the lines to add. */
-function withRemedy(effect: Message, loss: GuardLoss | MountLoss): Message {
+function bypassMessage(params: Parameters<typeof exposureMessages.bypassed>[0], loss: GuardLoss | MountLoss): Message {
   const paths = 'mappings' in loss ? remedyFor(loss) : []
-  return paths.length === 0 ? effect : exposureMessages.withPaths({ effect, host: loss.open.view.host, paths })
+  return paths.length === 0
+    ? exposureMessages.bypassed(params)
+    : exposureMessages.bypassedByMount({ ...params, host: loss.open.view.host, paths })
 }
 
 /** The fields of the guards whose kind has another name. */

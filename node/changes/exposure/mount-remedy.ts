@@ -7,6 +7,8 @@ import type { Layer } from '../../config/sites/policy.ts'
 import { hasConditions, matchesAllPaths } from '../../config/sites/route-hosts.ts'
 import { isBelow, prefixOf, startsOf } from '../../config/sites/route-paths.ts'
 import { isFields } from '../../config/values/fields.ts'
+import { same } from '../../config/values/same.ts'
+import { coversUrls, hasPathConditions, type PathSelector } from '../../config/values/site-path.ts'
 import { isOfRule, type Guard } from './guards.ts'
 import type { MountLoss } from './mounts.ts'
 import { ownerOf } from './texts.ts'
@@ -16,16 +18,16 @@ const maxLength = 1000
 
 /** In YAML, for one line each. Empty: a path cannot have this guard, such as an ordered rule. */
 export function remedyFor(loss: MountLoss): string[] {
-  const layer = layerOf(loss.guard)
-  const [setting, source] = [settingOf(loss.guard), layer ? prefixOf(layer.path?.path ?? '') : routePathOf(loss)]
-  const path = source === undefined ? undefined : atMount(source, loss)
-  if (setting === undefined || path === undefined) return []
+  const [layer, setting] = [layerOf(loss.guard), settingOf(loss.guard)]
+  const source: PathSelector | undefined = layer ? (layer.path ?? { path: '/' }) : routePathOf(loss)
+  const place = source && atMount(source, loss)
+  if (setting === undefined || place === undefined) return []
   const exceptions = (layer?.site.paths ?? []).flatMap((one) => {
     const except = one.except?.filter((name) => name in setting) ?? []
-    const moved = except.length > 0 && isBelow(one.path, source!) ? atMount(prefixOf(one.path), loss) : undefined
-    return moved === undefined || moved === path ? [] : { path: moved, except }
+    const moved = except.length > 0 && coversUrls(source!, one) ? atMount(one, loss) : undefined
+    return moved === undefined || same(moved, place) ? [] : { ...moved, except }
   })
-  const lines = [{ path, ...setting }, ...exceptions].map((part) =>
+  const lines = [{ ...place, ...setting }, ...exceptions].map((part) =>
     stringify(part, { collectionStyle: 'flow', flowCollectionPadding: false, lineWidth: 0 }).trim(),
   )
   return lines.join().length > maxLength ? [] : lines
@@ -49,23 +51,25 @@ function settingOf(guard: Guard): object | undefined {
 }
 
 /** The prefix that a guard of a listener or route covers. Undefined: the route has another condition. */
-function routePathOf({ guard, guarded: { route, probe } }: MountLoss): string | undefined {
-  if (ownerOf(guard).part === '' || route === undefined) return ''
+function routePathOf({ guard, guarded: { route, probe } }: MountLoss): PathSelector | undefined {
+  if (ownerOf(guard).part === '' || route === undefined) return { path: '/' }
   if (hasConditions(route)) return undefined
-  return matchesAllPaths(route)
-    ? ''
-    : startsOf(route)
-        .map(prefixOf)
-        .find((start) => isBelow(probe.path, start))
+  const path = matchesAllPaths(route) ? '/' : startsOf(route).find((start) => isBelow(probe.path, prefixOf(start)))
+  return path === undefined ? undefined : { path }
 }
 
-/** Where the mount shows a path of the guarded name. A path above the mounted part gives the mount itself. */
-function atMount(path: string, { mappings: [guarded, open] }: MountLoss): string | undefined {
+/**
+ * Where the mount shows a path of the guarded name. A prefix above the mounted part gives the mount itself.
+ * Undefined: nowhere, or the path has conditions, whose header values a message must not quote.
+ */
+function atMount(source: PathSelector, { mappings: [guarded, open] }: MountLoss): PathSelector | undefined {
   const moved = (text: string | undefined, from: string, to: string): string | undefined => {
     if (text === undefined) return undefined
     if (isBelow(text.toLowerCase(), from.toLowerCase())) return to + text.slice(from.length)
-    return isBelow(from.toLowerCase(), text.toLowerCase()) ? to : undefined
+    return !source.exact && isBelow(from.toLowerCase(), text.toLowerCase()) ? to : undefined
   }
-  const result = moved(moved(path, guarded.path, guarded.prefix), open.prefix, open.path)
-  return result === '' ? '/' : result
+  const start = source.exact ? source.path : prefixOf(source.path)
+  const path = moved(moved(start, guarded.path, guarded.prefix), open.prefix, open.path)
+  if (path === undefined || hasPathConditions(source)) return undefined
+  return { path: path || '/', ...(source.exact && { exact: true }) }
 }

@@ -54,7 +54,6 @@ async function start({ context }: ExecutionContext<any>, sections: object) {
 test('requests set guards, and end them without a trace', async (t) => {
   const { send, stored, before } = await start(t, { listeners: [web([main], { pool: 'shop' })] })
   const rules = [{ path: '/admin', status: 451 }]
-  t.like((await send('PATCH', `${site}?dryRun=true`, { rules })).effects, [{ kind: 'unknown-hosts-guarded' }])
   await send('PATCH', site, { rules })
   await send('PUT', `${site}/maintenance`, { enabled: true, allow: ['10.0.0.1'] })
   t.is((await stored()).sites?.length, 1)
@@ -99,9 +98,9 @@ test('bug: after new servers, the old ones behind the default pool keep the refu
   const { opened, closed } = atOnce(compareGuards(revisionOf(before), revisionOf(await stored())))
   t.deepEqual([opened, closed.map(({ host }) => host)], [[], hosts])
   await send('PUT', `${site}/maintenance`, { enabled: false })
-  const rules = [{ path: '/x', status: 403 }]
-  t.like((await send('PATCH', `${site}?dryRun=true`, { rules })).effects, [{ kind: 'unknown-hosts-guarded' }])
-  await send('PATCH', site, { rules })
+  await send('PATCH', site, { rules: [{ path: '/x', status: 403 }] })
+  const refused = atOnce(compareGuards(revisionOf(before), revisionOf(await stored()))).closed
+  t.true(refused.some(({ url }) => url.startsWith('http://127.0.0.1:8080/x')))
   await send('PATCH', site, { removeRules: ['/x'], bypass: ['shop-test-x'] })
   await moveTo('192.0.2.1:80')
   t.like((await stored()).sites, [{ ...before.sites![0], formerPools: undefined }])

@@ -153,7 +153,7 @@ const Path = Text('A path prefix, such as `/api`.', 2048)
 
 const PathRule = Type.Object(
   {
-    path: Path,
+    path: Text('A path prefix, such as `/api`. With `redirect`, `/` is only the front page.', 2048),
     pool: Type.Optional(Text('Forwards to this pool.', 63)),
     servers: Type.Optional(servers),
     replacePrefix: Type.Optional(

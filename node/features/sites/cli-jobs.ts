@@ -3,7 +3,16 @@ import { readFile } from 'node:fs/promises'
 import { Argument, type Command, Option } from 'commander'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { exit, Failure, printable } from '../../cli/core/terminal.ts'
-import { applyEdit, changeCommand, type ChangeOptions, hostOf, openSite, withExamples, wordsOf } from './cli-change.ts'
+import {
+  applyEdit,
+  changeCommand,
+  type ChangeOptions,
+  hostOf,
+  openSite,
+  type OpenSite,
+  withExamples,
+  wordsOf,
+} from './cli-change.ts'
 import { parsePort } from './cli-publish.ts'
 
 type Options = ChangeOptions &
@@ -134,19 +143,21 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
     'redirect',
     description,
     '<from>',
-    'the old domain, or a site with the old path',
+    'the old domain, or a site with the old path; HOST/ with a path as the target is only the front page',
   )
   withExamples(withCertificateOptions(redirect, 'for an old domain that is no site yet'), [
     'old.example.com shop.example.com',
     'old.example.com shop.example.com --certificate old',
     'shop.example.com/old /new',
+    'shop.example.com/ /app',
     'old.example.com off',
   ])
     .argument('<to>', 'the new domain, path or URL; off: end the redirect')
     .action(async (from: string, to: string, options: Options, command: Command) => {
       const [, name = '', path = ''] = /^(?:https?:\/\/)?([^/]*)(.*)$/is.exec(from)!
       const certificate = certificateOf(options)
-      const isDomain = path === '' || path === '/'
+      const isFrontPage = (path === '' || path === '/') && /^\/(?!\/)/.test(to)
+      const isDomain = (path === '' || path === '/') && !isFrontPage
       const old = await openSite(context, command, name).catch((error: unknown): undefined => {
         if (!isDomain || to === 'off' || !isNotFound(error)) throw error
       })
@@ -162,6 +173,8 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
       }
       if (certificate !== undefined)
         throw new Failure(`${printable(name)} is a site; change its certificate with haechi site edit`, exit.usage)
+      if (isFrontPage) return applyEdit(old!, options, { rules: [{ path: '/', redirect: to, permanent: true }] })
+      if (isDomain && to === 'off' && endsFrontPage(old!, path)) return applyEdit(old!, options, { removeRules: ['/'] })
       // The redirect is meant to hide the site's routes.
       if (isDomain) return applyEdit(old!, options, { redirectTo: to === 'off' ? '' : to }, ['route-shadowed'])
       if (to !== 'off')
@@ -171,6 +184,10 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
       return applyEdit(old!, options, { removeRules: [path] })
     })
 }
+
+/** If both the front page and the whole domain are redirected, the slash tells them apart. */
+const endsFrontPage = ({ host, settings: { rules, redirects } }: OpenSite, path: string): boolean =>
+  rules.some((rule) => rule.path === '/') && (path === '/' || !redirects.some(({ from }) => from === host))
 
 function nameCertificateOptions(error: unknown): never {
   const cause = error instanceof Failure && error.fields.find(({ field }) => field === '/redirectFrom/certificate')

@@ -12,7 +12,7 @@ import { hasConditions, isUnconditional, matchesAllPaths, namesOf } from '../../
 import { isBelow, overlaps, patternStartsOf, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled, refusesByRule, siteGuardNames } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
-import { namesBelow, ownEntries, pathIn, pathKey } from '../edit/entries.ts'
+import { namesBelow, ownEntries, pathIn, lowerPrefixOf } from '../edit/entries.ts'
 import { refusalOf } from '../edit/refusals.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type Fold, Folds } from './folds.ts'
@@ -226,7 +226,7 @@ function filterParts(routes: readonly Route[], group: readonly Field[]): SitePat
       if (!isLike(parent)) parts.push({ path, ...(except.length > 0 && { except }), ...settings })
     }
   }
-  const isDistinct = new Set(parts.map(({ path }) => pathKey(path))).size === parts.length
+  const isDistinct = new Set(parts.map(({ path }) => lowerPrefixOf(path))).size === parts.length
   return isDistinct ? parts.sort((a, b) => a.path.localeCompare(b.path)) : undefined
 }
 

@@ -14,7 +14,8 @@ import {
   namesBelow,
   ownEntries,
   pathIn,
-  pathKey,
+  plainPathsOf,
+  lowerPrefixOf,
   withoutSpareExceptions,
   withPath,
 } from './entries.ts'
@@ -35,7 +36,7 @@ const clientsOf = (access: Access): Clients => ({
 
 export const accessOf = (draft: SiteDraft): SiteSettings['access'] =>
   ownEntries(draft)
-    .flatMap((entry) => [{ ...entry, path: '/' }, ...(entry.paths ?? [])])
+    .flatMap((entry) => [{ ...entry, path: '/' }, ...plainPathsOf(entry)])
     .filter(({ access }) => isEnabled(access))
     .map(({ path, access }) => ({ path, ...clientsOf(access) }))
     .filter(({ allow, deny }) => allow.length + deny.length > 0)
@@ -47,7 +48,9 @@ export function setAccess(draft: SiteDraft, body: AccessBody): void {
   const typed = body.path === undefined || /^\/\*?$/.test(body.path) ? '' : readPath(draft, body.path, '/path')
   if (typed === undefined) return
   // A guard holds in every letter case, so another spelling means the same list.
-  const guarded = entry?.paths?.find((one) => one.access !== undefined && pathKey(one.path) === pathKey(typed))
+  const guarded = plainPathsOf(entry).find(
+    (one) => one.access !== undefined && lowerPrefixOf(one.path) === lowerPrefixOf(typed),
+  )
   const path = typed === '' || guarded === undefined ? typed : prefixOf(guarded.path)
   const stored = (path === '' ? entry : pathIn(entry, path))?.access
   const old = isEnabled(stored) ? stored : undefined

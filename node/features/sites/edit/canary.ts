@@ -3,6 +3,7 @@ import { modelPoolOf, poolNameOf, usualPoolName } from '../../../config/expansio
 import { reweighed, targetOf } from '../../../config/expansion/site-routes.ts'
 import { usesTable } from '../../../config/rules/persistence.ts'
 import type { Pool, Route } from '../../../config/schema/document.ts'
+import type { EntryPath, SiteEntry } from '../../../config/schema/site.ts'
 import { isSticky } from '../../../config/schema/sticky.ts'
 import { freeName, listsOnly, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { without } from '../../../config/values/fields.ts'
@@ -12,6 +13,7 @@ import { siteMessages } from '../messages/en.ts'
 import { commonSettings, nameLostMemberSettings } from './inherited-settings.ts'
 import type { SiteDraft } from './draft.ts'
 import { defaultDrainMs } from '../drain.ts'
+import { withPaths } from './entries.ts'
 import { updateFormerPools } from './former-pools.ts'
 import { updateChecks } from './health-checks.ts'
 import { declarePool, moveToPool, preparePool } from './move.ts'
@@ -108,15 +110,16 @@ const withShare = <Part extends Pick<Route, 'pools'>>(part: Part, name: string, 
   part.pools?.some(({ pool }) => pool === name) ? { ...part, pools: reweighed(part.pools, name, percent) } : part
 
 function step(draft: SiteDraft, name: string, percent: number): void {
-  draft.edit((entry) => {
-    const { canary } = entry
-    const next = withTargets(entry, (part) => withShare(part, name, percent))
-    if (canary === undefined) return next
-    if (name === poolNameOf(entry, canary)) return { ...next, canary: { ...canary, percent } }
-    return name === poolNameOf(entry, entry)
-      ? { ...next, canary: { ...canary, percent: Math.round(1000 - 10 * percent) / 10 } }
-      : next
-  })
+  const entry = withTargets(draft.entry!, (part) => withShare(part, name, percent))
+  const stepped = <Owner extends SiteEntry | EntryPath>(owner: Owner): Owner => {
+    const { canary } = owner
+    if (canary === undefined) return owner
+    if (name === poolNameOf(entry, canary)) return { ...owner, canary: { ...canary, percent } }
+    return name === poolNameOf(entry, owner)
+      ? { ...owner, canary: { ...canary, percent: Math.round(1000 - 10 * percent) / 10 } }
+      : owner
+  }
+  draft.edit(() => withPaths(stepped(entry), stepped))
 }
 
 function stepOnRoutes(draft: SiteDraft, splits: readonly Route[], name: string, percent: number): void {
@@ -143,6 +146,10 @@ function shareSessions(draft: SiteDraft): void {
 /** @param isMain false: only some paths have the split */
 function end(draft: SiteDraft, name: string, takesOver: boolean, isMain: boolean, field: string): void {
   const entry = draft.entry!
+  const path = entry.paths?.find(
+    (one) => one.canary && [one, one.canary].some((side) => poolNameOf(entry, side) === name),
+  )
+  if (path !== undefined) return draft.out.refuse(field, siteMessages.canaryOfPath({ path: path.path }))
   const canary = entry.canary && poolNameOf(entry, entry.canary)
   const main: Pool | undefined = mainPoolOf(draft)
   const winner = takesOver ? name : name === canary ? main?.name : name === main?.name ? canary : undefined

@@ -58,7 +58,6 @@ export function* redirectTo(draft: SiteDraft, text: string): Steps {
     !/^\w[\w.-]*$/.test(given.hostname)
   )
     return out.refuse(field, siteMessages.invalidHost({ text }))
-  if (hosts.includes(given.hostname)) return out.refuse(field, siteMessages.redirectsLoop({ url: given.href }))
   const target = hasScheme || given.port !== '' ? given : new URL(siteOf(document, given.hostname)?.url ?? given)
   draft.edit(() => ({ ...entry, redirect: { status: 301, ...originFields(target), keepQuery: true } }), field)
   warnOfMonitors(draft, draft.listeners)

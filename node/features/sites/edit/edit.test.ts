@@ -266,7 +266,6 @@ test('a rule opens a denied path only if that is confirmed, and then has the gua
   for (const bypass of [[], ['other']]) t.regex(openings(before, edit({ rules, bypass })), /^guard-removed: .*refusal/)
   t.is(openings(before, edit({ rules, bypass: ['deny'] })), '')
   t.like(routesIn(edited(before, { rules, bypass: ['deny'] })), [{ pool: 'old', access }])
-  t.throws(() => edited(before, { rules: [{ path: '/a', redirect: '/a/b' }] }), { message: /ruleLoops/ })
 })
 
 test('a redirect that keeps clients from the servers gives way only if that is confirmed', (t) => {

@@ -15,7 +15,6 @@ import { setNames } from './names.ts'
 import { putRule, removeRule } from './path-rules.ts'
 import { setPathLimits, setPathPolicies } from './path-settings.ts'
 import { setHealthPath, setSticky } from './pool-settings.ts'
-import { refuseLoops } from './redirect-loops.ts'
 import { keepChallenges } from './certificate-choice.ts'
 
 /** These change the listeners or names that all other parts start from, so each needs a request of its own. */
@@ -68,8 +67,6 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   }
   if (body.pathLimits !== undefined && out.problems.length === 0) setPathLimits(draft, body.pathLimits)
   if (out.problems.length > 0) return
-  if (sole !== undefined || rules.some(({ redirect }) => redirect !== undefined))
-    refuseLoops(draft, `/${sole ?? 'rules'}`)
   if (sole !== undefined) keepChallenges(draft)
   updateChecks(draft, draft.hosts)
   updateFormerPools(draft)

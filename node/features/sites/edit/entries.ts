@@ -1,14 +1,17 @@
 /** Finds and changes the policy of a site in `sites`, whether or not its entry has a target. Pure. */
+import { withoutTarget } from '../../../config/expansion/own-pools.ts'
 import { hasRouting } from '../../../config/expansion/site-routes.ts'
+import type { EntryRoute } from '../../../config/schema/site-routing.ts'
 import type { EntryPath, SiteEntry, SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { aliasesOf, siteNames } from '../../../config/sites/reach.ts'
 import { freeName, nameLike, namesOf } from '../../../config/sites/route-hosts.ts'
-import { isBelow, prefixOf } from '../../../config/sites/route-paths.ts'
+import { prefixOf } from '../../../config/sites/route-paths.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { without } from '../../../config/values/fields.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { same } from '../../../config/values/same.ts'
+import { coversUrls, isPlainPath } from '../../../config/values/site-path.ts'
 import type { SiteDraft } from './draft.ts'
 import type { AnyDocument } from '../../../config/schema/document.ts'
 
@@ -32,19 +35,44 @@ export function namesBelow({ document, hosts }: Pick<SiteDraft, 'document' | 'ho
   return siteNames(document).filter((name) => !own.has(name) && wildcards.some((one) => routeHostCovers(one, name)))
 }
 
-export const pathKey = (path: string): string => prefixOf(path).toLowerCase()
+export const lowerPrefixOf = (path: string): string => prefixOf(path).toLowerCase()
+
+/** The paths that a command means by a prefix: those that are not exact and have no conditions. */
+export const plainPathsOf = (entry: SiteEntry | undefined): EntryPath[] => entry?.paths?.filter(isPlainPath) ?? []
 
 export const pathIn = (entry: SiteEntry | undefined, path: string): EntryPath | undefined =>
-  entry?.paths?.find((one) => prefixOf(one.path) === prefixOf(path))
+  plainPathsOf(entry).find((one) => prefixOf(one.path) === prefixOf(path))
 
-/** Changes or adds a path. One without settings is removed. */
-export function withPath(entry: SiteEntry, path: string, change: (old: EntryPath) => EntryPath): SiteEntry {
-  const { paths: all = [] } = entry
-  const old = pathIn(entry, path)
-  const next = change(old ?? { path })
-  if (same(next, old ?? { path })) return entry
-  const paths = all.toSpliced(old ? all.indexOf(old) : all.length, 1, ...(Object.keys(next).length > 1 ? [next] : []))
+/** Changes each path. One that loses its last setting is removed. */
+export function withPaths(entry: SiteEntry, change: (old: EntryPath) => EntryPath): SiteEntry {
+  const paths = (entry.paths ?? []).flatMap((old) => {
+    const next = change(old)
+    if (same(next, old)) return old
+    return Object.keys(without(next, 'path', 'exact', 'match')).length > 0 ? next : []
+  })
+  if (same(paths, entry.paths ?? [])) return entry
   return paths.length === 0 ? without(entry, 'paths') : { ...entry, paths }
+}
+
+/** An entry in which the site, and each path and route, have passed `change`. */
+export function withParts(
+  entry: SiteEntry,
+  change: <Part extends SiteEntry | EntryPath | EntryRoute>(part: Part) => Part,
+): SiteEntry {
+  const { paths, routes } = entry
+  return { ...change(entry), ...(paths && { paths: paths.map(change) }), ...(routes && { routes: routes.map(change) }) }
+}
+
+/** A path without anything that says where its requests go, or what they get instead. */
+export const withoutAction = (path: EntryPath): EntryPath =>
+  without(withoutTarget(path), 'redirect', 'respond', 'static', 'poolMap', 'canary', 'rewrite', 'timeouts')
+
+/** Changes or adds a plain path. */
+export function withPath(entry: SiteEntry, path: string, change: (old: EntryPath) => EntryPath): SiteEntry {
+  const old = pathIn(entry, path)
+  if (old !== undefined) return withPaths(entry, (one) => (one === old ? change(one) : one))
+  const added = change({ path })
+  return same(added, { path }) ? entry : { ...entry, paths: [...(entry.paths ?? []), added] }
 }
 
 type Guard = NonNullable<SitePath['except']>[number]
@@ -57,11 +85,13 @@ export function withException(path: EntryPath, guard: Guard, isExcepted: boolean
 
 /** An exception goes with its guard, or it would lift the next one unnoticed. */
 export function withoutSpareExceptions(entry: SitePolicy, guard: 'deny' | 'access'): SiteEntry {
-  const { paths = [] } = entry
-  const guarded = [{ ...entry, path: '/' }, ...paths].filter((one: SitePath) => isEnabled(one[guard]))
-  return paths
-    .filter((one) => !guarded.some((outer) => outer !== one && isBelow(pathKey(one.path), pathKey(outer.path))))
-    .reduce<SiteEntry>((next, { path }) => withPath(next, path, (old) => withException(old, guard, false)), entry)
+  const guarded = [{ ...entry, path: '/' }, ...(entry.paths ?? [])].filter((one: SitePath) => isEnabled(one[guard]))
+  const inLowerCase = (part: SitePath): SitePath => ({ ...part, path: part.path.toLowerCase() })
+  return withPaths(entry, (one) =>
+    guarded.some((outer) => outer !== one && coversUrls(inLowerCase(outer), inLowerCase(one)))
+      ? one
+      : withException(one, guard, false),
+  )
 }
 
 /** A policy that has got its name from a host goes with its last setting, unless the site's names depend on it. */

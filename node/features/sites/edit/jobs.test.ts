@@ -1,6 +1,7 @@
 import test from 'ava'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { compareGuards } from '../../../changes/exposure/compare.ts'
+import { redirectLoops } from '../../../changes/redirect-loops/loops.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { validateInput } from '../../../config/typed.ts'
@@ -48,11 +49,15 @@ const outcome = (document: ConfigurationDocument, body: EditBody, host = shop) =
   outcomeOf(converted(document, host, store), host, store, (draft) => editSite(draft, body))
 const applied = (document: ConfigurationDocument, body: EditBody, host = shop) => outcome(document, body, host).document
 
-/** Fails if the edit opens a guard. */
+const loops = { message: /in a loop/ }
+
+/** Fails if the edit opens a guard, or makes a redirect loop. */
 function edited(document: ConfigurationDocument, body: EditBody, host = shop): ConfigurationDocument {
   const next = applied(document, body, host)
   const { opened } = atOnce(compareGuards(revisionOf(document), revisionOf(next)))
   if (opened.length > 0) throw new Error(`opened ${JSON.stringify(opened)}`)
+  const [loop] = redirectLoops(revisionOf(next), revisionOf(document))
+  if (loop !== undefined) throw new Error(loop.message)
   return next
 }
 
@@ -219,10 +224,10 @@ test('a redirected name gets an order of its own, and an alias leaves the site',
 test('a redirected site keeps its routes and serves again; a loop through other redirects is refused', (t) => {
   const after = edited(published, { redirectTo: blog })
   t.deepEqual(edited(after, { redirectTo: '' }), published)
-  t.throws(() => edited(after, { redirectTo: shop }, blog), refusal('redirectsLoop'))
+  t.throws(() => edited(after, { redirectTo: shop }, blog), loops)
   const back = { path: '/a', redirect: `https://${shop}/a`, keepPath: true }
-  t.throws(() => edited(after, { rules: [back] }, blog), refusal('redirectsLoop'))
-  t.throws(() => edited(edited(published, { rules: [back] }, blog), { redirectTo: blog }), refusal('redirectsLoop'))
+  t.throws(() => edited(after, { rules: [back] }, blog), loops)
+  t.throws(() => edited(edited(published, { rules: [back] }, blog), { redirectTo: blog }), loops)
   t.throws(() => edited(published, { redirectTo: `${blog}/a` }), refusal('invalidHost'))
   t.throws(() => edited(published, { redirectTo: blog, sticky: 'none' }), refusal('exactlyOne'))
 })
@@ -241,7 +246,7 @@ test('a permanent redirect replaces the prefix, and two that lead to each other 
     keepQuery: true,
   })
   t.deepEqual(settings(after).rules[1], rule)
-  t.throws(() => edited(after, { rules: [{ ...rule, path: '/new', redirect: '/old' }] }), refusal('redirectsLoop'))
+  t.throws(() => edited(after, { rules: [{ ...rule, path: '/new', redirect: '/old' }] }), loops)
   t.throws(() => edited(after, { rules: [{ ...rule, redirect: '/new?a' }] }), refusal('invalidPath'))
   t.deepEqual(edited(after, { removeRules: ['/old'] }), published)
 })
@@ -290,4 +295,32 @@ test('a timeout applies to a new rule of the same request, and is refused for a 
     () => edited(published, { rules: [{ path: '/api', redirect: '/new' }], pathLimits }),
     refusal('notForwarded'),
   )
+})
+
+test('bug: the redirect of `/` is an exact path, and a path is no domain', (t) => {
+  const rule = { path: '/', redirect: '/app', permanent: true }
+  const after = edited(published, { rules: [rule] })
+  t.like(after.sites![0]!.paths, [{ path: '/', exact: true, redirect: { location: '/app', status: 301 } }, undefined])
+  t.deepEqual(settings(after).rules[0], rule)
+  t.like(edited(after, { rules: [{ ...rule, redirect: '/v2' }] }).sites![0]!.paths, [
+    { redirect: { location: '/v2' } },
+    undefined,
+  ])
+  t.deepEqual(edited(after, { removeRules: ['/'] }), published)
+  t.throws(() => edited(published, { removeRules: ['/'] }), refusal('noRule'))
+  t.throws(() => edited(published, { rules: [{ ...rule, redirect: '/' }] }), loops)
+  for (const redirectTo of ['/app', 'https:///app'])
+    t.throws(() => edited(published, { redirectTo }), refusal('invalidHost'))
+})
+
+test('a rule for a prefix leaves an exact path and one with conditions alone, and replaces any other action', (t) => {
+  const others = [
+    { path: '/v2', exact: true, respond: { body: 'Index' } },
+    { path: '/v2', match: { methods: ['POST'] }, rateLimit: { requests: 10 } },
+  ]
+  const withPaths = (...paths: object[]) => valid({ sites: [{ ...main, paths: [...others, ...paths] }] })
+  const rules = [{ path: '/v2', pool: 'blog' }]
+  for (const before of [withPaths(), withPaths({ path: '/v2', respond: { body: 'Soon' } })])
+    t.deepEqual(edited(before, { rules }), withPaths(...rules))
+  t.deepEqual(edited(withPaths(...rules), { removeRules: ['/v2'] }), withPaths())
 })

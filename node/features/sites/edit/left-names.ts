@@ -7,6 +7,7 @@ import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { same } from '../../../config/values/same.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
+import { withParts } from './entries.ts'
 
 type Redirect = NonNullable<Route['redirect']>
 
@@ -33,18 +34,11 @@ export function retarget(draft: SiteDraft, removed: readonly string[]): void {
   draft.set({ sites })
 }
 
-/** An entry in which the redirects of the site, its paths, its routes and their rules have passed `change`. */
+/** An entry in which the redirects of the site, its paths and routes, and of their rules, have passed `change`. */
 function withRedirects(site: SiteEntry, change: (redirect: Redirect) => Redirect): SiteEntry {
   const changed = <Part extends { readonly redirect?: Redirect }>(part: Part): Part =>
     part.redirect === undefined ? part : { ...part, redirect: change(part.redirect) }
-  const { paths, routes } = site
-  return {
-    ...changed(site),
-    ...(paths && { paths: paths.map(changed) }),
-    ...(routes && {
-      routes: routes.map((route) => ({ ...changed(route), ...(route.rules && { rules: route.rules.map(changed) }) })),
-    }),
-  }
+  return withParts(site, (part) => ({ ...changed(part), ...(part.rules && { rules: part.rules.map(changed) }) }))
 }
 
 /** A `location` can have variables, so it is no URL yet. The port stays. */

@@ -13,7 +13,7 @@ import { copiedSite } from './stored-copies.ts'
 import type { MaintenanceBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { PlacedRoute, SiteDraft } from './draft.ts'
-import { changeEntries, changeEntry, coveringEntries, ownEntries, withPath } from './entries.ts'
+import { changeEntries, changeEntry, coveringEntries, ownEntries, withPaths } from './entries.ts'
 
 export const maintainedRoutes = ({ routes }: SiteDraft): PlacedRoute[] =>
   routes.filter(({ route }) => isServing(route) && route.passthrough !== true)
@@ -38,10 +38,7 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody): void 
   // Guards add up, so a setting that stayed on a route would stop the clients that may now pass.
   endOnRoutes(draft)
   const withoutMaintenance = <Part extends object>(part: Part): Part => without(part, 'maintenance')
-  if (!enabled)
-    changeEntries(draft, ownEntries(draft), (entry) =>
-      (entry.paths ?? []).reduce((next, { path }) => withPath(next, path, withoutMaintenance), entry),
-    )
+  if (!enabled) changeEntries(draft, ownEntries(draft), (entry) => withPaths(entry, withoutMaintenance))
   const maintenance = { ...(!enabled && { enabled }), allow: [...allow], ...(body !== '' && { body }) }
   const isKept = enabled || allow.length + body.length > 0
   changeEntry(draft, (entry) => (isKept ? { ...entry, maintenance } : withoutMaintenance(entry)))

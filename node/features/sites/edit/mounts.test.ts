@@ -108,6 +108,7 @@ test('the lines for a mount of a part have the guards above and below that part'
   const paths = [
     { path: '/a', access },
     { path: '/a/b/c', deny: true },
+    { path: '/a/b/d', exact: true, deny: true },
     { path: '/other', deny: true },
   ]
   const { lines } = remedied(withPolicies({ paths }), { ...mount, replacePrefix: '/a/b' })
@@ -116,6 +117,7 @@ test('the lines for a mount of a part have the guards above and below that part'
     [
       { path: '/blog', access },
       { path: '/blog/c', deny: true },
+      { path: '/blog/d', exact: true, deny: true },
     ],
   )
 })

@@ -220,3 +220,13 @@ test('the way back is the pool or the servers before the last move, also after a
     servers,
   })
 })
+
+test('a step changes the canary of a path, and its finish is refused', (t) => {
+  const paths = [{ path: '/v2', servers: [server(2)], canary: { servers: [server(3)], percent: 10 } }]
+  const before = valid({ sites: [{ name: 'shop', hosts, servers: [server(1)], paths }] })
+  const { pool } = expandedOf(before).listeners[0]!.routes[0]!.pools![1]!
+  t.like(changed(before, { pool, percent: 50 }).document.sites, [
+    { canary: undefined, paths: [{ canary: { percent: 50 } }] },
+  ])
+  t.throws(() => changed(before, { pool, percent: 100, finish: true }), { message: '/pool site.canaryOfPath' })
+})

@@ -6,7 +6,7 @@ import { siteMessages } from '../messages/en.ts'
 import { readHosts } from './addresses.ts'
 import { updateOrder } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
-import { namesBelow } from './entries.ts'
+import { namesBelow, withParts } from './entries.ts'
 import { updateExclusions } from './exclusion-hosts.ts'
 import { retarget, warnOfFallThrough } from './left-names.ts'
 import { rulesWithNames } from './rule-names.ts'
@@ -31,10 +31,9 @@ export function setNames(draft: SiteDraft, texts: readonly string[]): void {
   const redirectFrom = entry.redirectFrom?.filter((host) => !hosts.includes(host))
   draft.edit(
     ({ redirectFrom: _names, ...rest }) => ({
-      ...rest,
+      ...withParts(rest, withRules),
       hosts,
       ...(redirectFrom?.length && { redirectFrom }),
-      ...(rest.routes && { routes: rest.routes.map(withRules) }),
     }),
     '/hosts',
   )

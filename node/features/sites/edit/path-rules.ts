@@ -13,7 +13,8 @@ import type { PathRule } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { originFields, originText } from './redirect-origin.ts'
 import type { SiteDraft } from './draft.ts'
-import { pathIn, withPath } from './entries.ts'
+import { pathIn, withoutAction, withPath } from './entries.ts'
+import { endFrontPageRedirect, redirectFrontPage } from './front-page.ts'
 import { confirmRedirectedRefusal, openPath, putRefusal, removeRefusal } from './refusals.ts'
 import { membersFor, serversAt } from './servers.ts'
 import { addsSlash, checkReached, confirmLostRedirect, overtake, prefixOfRule, sharedRewrite } from './rule-routes.ts'
@@ -29,7 +30,8 @@ export function readPath({ out }: SiteDraft, text: string, field: string): strin
 export function putRule(draft: SiteDraft, rule: PathRule, field: string): void {
   const { out, results } = draft
   const { pool, servers, redirect, status, permanent, keepPath, replacePrefix } = rule
-  const path = readPath(draft, rule.path, `${field}/path`)
+  const isFrontPage = rule.path === '/' && redirect !== undefined
+  const path = isFrontPage ? '/' : readPath(draft, rule.path, `${field}/path`)
   if (path === undefined) return
   if ([pool, servers, redirect, status].filter((one) => one !== undefined).length !== 1)
     return out.refuse(field, siteMessages.exactlyOne({ fields: ['pool', 'servers', 'redirect', 'status'] }))
@@ -38,12 +40,16 @@ export function putRule(draft: SiteDraft, rule: PathRule, field: string): void {
     return out.refuse(`${field}/replacePrefix`, siteMessages.prefixNeedsPool())
   if (replacePrefix !== undefined && !/^\/[!-~]*$/.test(replacePrefix.replace(/[?#*]|\/\.\.?(\/|$)/, ' ')))
     return out.refuse(`${field}/replacePrefix`, siteMessages.invalidPath({ text: replacePrefix }))
+  if (isFrontPage) {
+    const target = redirection(draft, { ...rule, keepPath: false }, field)
+    return target && redirectFrontPage(draft, target.redirect!, `${field}/redirect`)
+  }
   if (status !== undefined) {
     putRefusal(draft, path, status, field)
     return void results.push(siteMessages.resultRefused({ path, status }))
   }
   const old = pathIn(draft.entry, path) ?? { path }
-  const target = redirect === undefined ? forwarding(draft, old, rule, field) : redirection(draft, path, rule, field)
+  const target = redirect === undefined ? forwarding(draft, old, rule, field) : redirection(draft, rule, field)
   if (target === undefined) return
   if (redirect === undefined) confirmLostRedirect(draft, path)
   if (redirect === undefined && old.redirect !== undefined) confirmRedirectedRefusal(draft, path)
@@ -54,7 +60,10 @@ export function putRule(draft: SiteDraft, rule: PathRule, field: string): void {
   const rewrite = redirect === undefined && sharedRewrite(draft, path)
   draft.edit((entry) =>
     withPath(entry, path, (present) => {
-      const rest = redirect === undefined ? without(present, 'redirect') : without(present, 'rewrite', 'timeouts')
+      // Files or a map stay if they have a pool behind them already.
+      const hasPool = (present.servers ?? present.pool ?? present.pools) !== undefined
+      const replaced = ['redirect', 'respond', ...(hasPool ? [] : ['static', 'poolMap'])]
+      const rest = redirect === undefined ? without(present, ...replaced) : withoutAction(present)
       return {
         ...(rewrite && { rewrite }),
         ...(servers !== undefined && present.servers !== undefined ? without(rest, 'serverTls') : withoutTarget(rest)),
@@ -122,15 +131,12 @@ function forwarding(
 }
 
 function redirection(
-  { host, hosts, out }: SiteDraft,
-  path: string,
+  { host, out }: SiteDraft,
   { redirect = '', permanent, keepPath }: PathRule,
   field: string,
 ): Partial<EntryPath> | undefined {
   const target = /^(\/|https?:\/\/)[!-~]*$/.test(redirect) ? URL.parse(redirect, `https://${host}`) : null
   if (target === null) return out.refuse(`${field}/redirect`, siteMessages.invalidTarget({ text: redirect }))
-  if (hosts.includes(target.host) && `${target.pathname}/`.startsWith(`${path}/`))
-    return out.refuse(`${field}/redirect`, siteMessages.ruleLoops({ path }))
   const common = { status: permanent ? 301 : 302, keepQuery: true } as const
   if (!keepPath) return { redirect: { ...common, location: redirect } }
   if (/[?#*]/.test(redirect) || target.username !== '')
@@ -180,6 +186,7 @@ function dropRefusingRoutes(draft: SiteDraft, path: string): void {
 
 export function removeRule(draft: SiteDraft, text: string, field: string): void {
   const { out } = draft
+  if (text === '/') return endFrontPageRedirect(draft, field)
   const path = readPath(draft, text, field)
   if (path === undefined) return
   const wasRefused = removeRefusal(draft, path)
@@ -202,7 +209,7 @@ export function removeRule(draft: SiteDraft, text: string, field: string): void 
   const next = withPath(
     withRoutes(entry, entry.routes?.filter((route) => !gone.includes(route)) ?? []),
     path,
-    (present) => without(withoutTarget(present), 'redirect', 'rewrite', 'timeouts', 'before'),
+    (present) => without(withoutAction(present), 'before'),
   )
   if (!hasRouting(next)) return out.refuse(field, siteMessages.lastRule({ path }))
   draft.edit(() => next, field)

@@ -17,8 +17,10 @@ import {
   namesBelow,
   ownEntries,
   pathIn,
-  pathKey,
+  plainPathsOf,
+  lowerPrefixOf,
   withException,
+  withoutAction,
   withoutSpareExceptions,
   withPath,
 } from './entries.ts'
@@ -26,21 +28,20 @@ import { addsSlash, checkReached, prefixOfRule } from './rule-routes.ts'
 import { completed } from '../../../config/expansion/complete.ts'
 import { hasTarget } from '../../../config/expansion/site-routes.ts'
 import { shapes } from '../../../config/expansion/shapes.ts'
-import { withoutTarget } from '../../../config/expansion/own-pools.ts'
 
 export const refusalOf = (status: number): Partial<SitePath> => ({ deny: true, ...(status !== 403 && { status }) })
 
 /** The refusals for a path and its parents, the longest first. */
-const refusalsAt = ({ paths = [] }: SitePolicy, path: string): SitePath[] =>
-  paths
-    .filter((one) => one.deny === true && isBelow(pathKey(path), pathKey(one.path)))
+const refusalsAt = (entry: SitePolicy, path: string): SitePath[] =>
+  plainPathsOf(entry)
+    .filter((one) => one.deny === true && isBelow(lowerPrefixOf(path), lowerPrefixOf(one.path)))
     .sort((a, b) => b.path.length - a.path.length)
 
 /** The longest one that no exception lifts. */
 const refusalAt = (entry: SitePolicy, path: string): SitePath | undefined =>
   refusalsAt(entry, path).find(
     (refusal) =>
-      !entry.paths!.some(
+      !plainPathsOf(entry).some(
         (one) =>
           one.except?.includes('deny') && one.path.length > refusal.path.length && isBelow(path, prefixOf(one.path)),
       ),
@@ -71,7 +72,7 @@ export function putRefusal(draft: SiteDraft, path: string, status: number, field
     draft.out.steps.push(siteMessages.putsRefusal({ path, name: entry.name }))
     if (open.length > 0) draft.out.warnings.push(siteMessages.longerRulesStay({ paths: open }))
     // Of nested refusals, the longer one decides the status.
-    const nested = (entry.paths ?? []).filter((one) => one.deny === true && isBelow(one.path, path))
+    const nested = plainPathsOf(entry).filter((one) => one.deny === true && isBelow(one.path, path))
     const excepted = [...open, ...nested.map((one) => one.path), path]
     return withoutSpareExceptions(
       excepted.reduce(
@@ -95,9 +96,7 @@ function putRefusingRoute(draft: SiteDraft, path: string, status: number, field:
     const match = completed<NonNullable<Route['match']>>(shapes.match, { ignoreCase: true })
     const refusal = { name, paths: [path], match, respond: { status } as NonNullable<Route['respond']> }
     const position = routes.findLastIndex((route) => isPart({ hosts: [], ...route })) + 1
-    const next = withPath(entry, path, (old) =>
-      without(withoutTarget(old), 'redirect', 'rewrite', 'timeouts', 'before'),
-    )
+    const next = withPath(entry, path, (old) => without(withoutAction(old), 'before'))
     const paths = next.paths?.map((one) =>
       hasTarget(one) && isBelow(one.path, path) ? { ...one, before: [...new Set([...(one.before ?? []), name])] } : one,
     )

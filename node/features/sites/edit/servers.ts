@@ -17,6 +17,7 @@ import { siteMessages } from '../messages/en.ts'
 import { readServers } from './addresses.ts'
 import { commonSettings, nameLostMemberSettings } from './inherited-settings.ts'
 import type { SiteDraft } from './draft.ts'
+import { withParts } from './entries.ts'
 import { withOwnChecks } from './health-checks.ts'
 
 export type Endpoint = Pick<Member, 'address' | 'port'>
@@ -166,16 +167,12 @@ export function isShared({ expansion, document, hosts, entry }: SiteDraft, pool:
   )
 }
 
-/** An entry in which the site, its canary, and each path and route have passed `change`. */
-export function withTargets(entry: SiteEntry, change: <Part extends Holder>(part: Part) => Part): SiteEntry {
-  const { canary, paths, routes } = entry
-  return {
-    ...change(entry),
-    ...(canary && { canary: change(canary) }),
-    ...(paths && { paths: paths.map(change) }),
-    ...(routes && { routes: routes.map(change) }),
-  }
-}
+/** An entry in which the site, each path and route, and their canaries have passed `change`. */
+export const withTargets = (entry: SiteEntry, change: <Part extends Holder>(part: Part) => Part): SiteEntry =>
+  withParts(entry, (part) => ({
+    ...change(part),
+    ...('canary' in part && part.canary && { canary: change(part.canary) }),
+  }))
 
 /** An entry that names the pool `to` wherever it has named one of `from`. */
 export const withPoolReplaced = (entry: SiteEntry, from: readonly string[], to: string): SiteEntry =>

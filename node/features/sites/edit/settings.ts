@@ -6,6 +6,7 @@ import type { SitePath } from '../../../config/schema/site.ts'
 import { entryOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { prefixOf } from '../../../config/sites/route-paths.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
+import { isPlainPath } from '../../../config/values/site-path.ts'
 import type { SiteSettings } from '../api-schemas.ts'
 import { defaultDrainMinutes } from '../drain.ts'
 import { accessOf } from './access.ts'
@@ -14,6 +15,7 @@ import { domainRedirectsOf } from './domain-redirects.ts'
 import type { PlacedRoute, SiteDraft } from './draft.ts'
 import { endpointViews } from './endpoints.ts'
 import { ownEntries } from './entries.ts'
+import { frontPageRuleOf } from './front-page.ts'
 import { maintainedRoutes, maintenanceOf } from './maintenance.ts'
 import { forwardedPathsOf } from './path-settings.ts'
 import { healthPathOf, mainPoolsOf, stickyOf } from './pool-settings.ts'
@@ -28,7 +30,10 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'a
   const { allow = [], body = '' } = maintenanceOf(draft) ?? {}
   const shares = main?.route.pools ?? routes.find(({ route }) => route.pools !== undefined)?.route.pools ?? []
   const paths = ownEntries(draft).flatMap((entry) => entry.paths ?? [])
-  const rules = rulesIn(paths, main === undefined ? [] : reachedRoutes(main.listener, host))
+  const rules = [
+    ...frontPageRuleOf(draft),
+    ...rulesIn(paths.filter(isPlainPath), main === undefined ? [] : reachedRoutes(main.listener, host)),
+  ]
   const isClosed = ({ listener, route }: PlacedRoute): boolean =>
     isInMaintenance(listener, route) || isSiteInMaintenance(document, host, listener.name)
   const enabled = maintained.some(isClosed) || paths.some(({ maintenance }) => isEnabled(maintenance))

@@ -30,7 +30,8 @@ export const exposure: Translation<typeof exposureMessages> = {
   removed: '리스너 {{listener}}: {{urls}} 요청이 {{guard}} 없이 처리됩니다.',
   added: '리스너 {{listener}}: {{urls}} 요청에 {{guard}}이(가) 적용됩니다.',
   bypassed: '리스너 {{listener}}: {{urls}} 요청이 {{guarded}}을(를) 보호하는 {{guard}}을(를) 우회하게 됩니다.',
-  withPaths: '{{effect}} 이 경로도 보호하려면 사이트 {{host}}의 `paths`에 다음을 추가하십시오: {{paths}}',
+  bypassedByMount:
+    '리스너 {{listener}}: {{urls}} 요청이 {{guarded}}을(를) 보호하는 {{guard}}을(를) 우회하게 됩니다. 이 경로도 보호하려면 사이트 {{host}}의 `paths`에 다음을 추가하십시오: {{paths}}',
   widened: '리스너 {{listener}}: {{guard}}이(가) {{urls}}에 더 많은 클라이언트를 허용합니다.',
   wayAround: '리스너 {{listener}}의 {{urls}} 요청이 {{guard}} 없이 처리됩니다.',
   unknownGuarded:
