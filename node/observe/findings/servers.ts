@@ -10,7 +10,7 @@ import { type Finding, finding } from './finding.ts'
 import { isBroken } from './member-state.ts'
 
 /** Results of a check to which no machine has replied. */
-const silence = [
+export const silentResults: readonly string[] = [
   healthMessages.hostUnreachable(),
   healthMessages.networkUnreachable(),
   healthMessages.connectionTimedOut(),
@@ -110,7 +110,7 @@ function failuresIn(pool: PoolView): Failure[] {
 /** A report has the codes of its first results only. */
 function areSilent(failures: readonly Failure[]): boolean {
   const known = failures.filter(({ member }) => member.lastProbeCoded !== undefined)
-  return known.length > 0 && known.every(({ member }) => silence.includes(member.lastProbeCoded!.code))
+  return known.length > 0 && known.every(({ member }) => silentResults.includes(member.lastProbeCoded!.code))
 }
 
 function commonCause(code: 'server-down' | 'server-network-down', object: string, failures: Failure[]): Finding {

@@ -1,4 +1,5 @@
 /** `connectTimeout` and `fastInterval` of a health check. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
 import { healthMessages } from '../../../messages/en/health.ts'
 import { textOf } from '../../../messages/message.ts'
@@ -45,4 +46,25 @@ test('after a failed probe, the next ones follow at fastInterval', async (t) => 
     )
   })
   t.is(probes, 3)
+})
+
+test('a page that takes longer than the interval is not requested again at once', async (t) => {
+  const slow = poolOf(1, { type: 'http', interval: '200ms' })
+  const member = slow.members[0]!
+  const pause = Promise.withResolvers<number>()
+  let endedMs: number | undefined
+  const probe = async () => {
+    if (endedMs !== undefined) pause.resolve(performance.now() - endedMs)
+    await sleep(250)
+    endedMs = performance.now()
+    return { success: true, detail: '200', durationMs: 250 }
+  }
+  const owner = { durationsMs: new Int32Array(1), followUp: async (_, result) => result, report: () => undefined }
+  const scheduler = new ProbeScheduler(owner, { random: () => 0, probe })
+  t.teardown(() => scheduler.stop())
+  const order = { id: 0, serial: 1, pool: slow.name, verdict: 'up', turns: 0, hasFollowUp: false } as const
+  const slowPlan = new Planner({ authorities: [], keyPairs: [] }, undefined).planOf(slow, member)
+  scheduler.update([{ ...endpointOf(slow, member), ...order, plan: slowPlan }], [])
+  // A busy machine can only make the pause longer.
+  t.true((await pause.promise) >= 150)
 })

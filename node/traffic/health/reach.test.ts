@@ -1,4 +1,5 @@
 import test from 'ava'
+import { healthMessages } from '../../../messages/en/health.ts'
 import { validateDocument } from '../../config/validate.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
 import { Reach, type Verdict } from './reach.ts'
@@ -95,6 +96,20 @@ test("the delay before a report follows the health check's timing", (t) => {
   look(reach, only, own, [sees({})], 0)
   t.is(look(reach, only, own, [sees({})], graceMs - 1), '')
   t.not(look(reach, only, own, [sees({})], graceMs), '')
+})
+
+test('members that give no connection are reported without the time that a check allows for the response', (t) => {
+  const healthCheck = { ...document.pools[0]!.healthCheck, connectTimeout: '1s' }
+  const pools = document.pools.with(0, { ...document.pools[0]!, healthCheck })
+  const isLostAt = (lastProbeCoded: { code: string }, nowMs: number): boolean => {
+    const reach = new Reach()
+    const own = sees({ a: 'down', b: 'down' }).map((verdict) => ({ ...verdict, lastProbeCoded }))
+    for (const atMs of [0, nowMs]) reach.look({ ...document, pools }, own, [sees({})], atMs)
+    return reach.lost.size > 0
+  }
+  const [silent, late] = [healthMessages.connectTimeout({ ms: 1000 }), healthMessages.responseTimeout({ ms: 1600 })]
+  t.deepEqual([isLostAt(silent, graceMs - 1601), isLostAt(silent, graceMs - 1600)], [false, true])
+  t.deepEqual([isLostAt(late, graceMs - 1), isLostAt(late, graceMs)], [false, true])
 })
 
 test('active-active VIPs are also evaluated, each separately', (t) => {

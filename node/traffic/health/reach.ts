@@ -11,6 +11,7 @@ import { diffRows } from '../../observe/rows/diff.ts'
 import { MemberMap } from '../../observe/rows/member-map.ts'
 import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
+import { silentResults } from '../../observe/findings/servers.ts'
 
 /** One node's verdict on a member. */
 export interface Verdict {
@@ -19,6 +20,7 @@ export interface Verdict {
   readonly health: MemberHealth
   /** It is up although it responds too late. */
   readonly slow?: boolean
+  readonly lastProbeCoded?: { readonly code: string } | undefined
 }
 
 /** Responses that are late on one node only are that node's fault, as in an MTU black hole. */
@@ -98,8 +100,10 @@ export class Reach {
   ): Map<string, number> {
     const down = new MemberMap<true>()
     const suspects = new Set<string>()
+    const mayHaveConnected = new Set<string>()
     this.#slow.clear()
-    for (const { pool, member, slow } of own.filter(failsChecks)) {
+    for (const { pool, member, slow, lastProbeCoded } of own.filter(failsChecks)) {
+      if (!silentResults.includes(lastProbeCoded?.code ?? '')) mayHaveConnected.add(pool)
       if (slow === true) this.#slow.add(pool)
       down.set(pool, member, true)
       suspects.add(pool)
@@ -121,7 +125,8 @@ export class Reach {
     }
     const dueMs = (pool: Pool): number => {
       if (!reached.has(pool.name)) return Infinity
-      const known = this.#dueMs.get(pool.name) ?? nowMs + slowest(pool, fallSpreadMs) + tellingMs
+      const fallMs = (check: HealthCheck): number => fallSpreadMs(check, mayHaveConnected.has(pool.name))
+      const known = this.#dueMs.get(pool.name) ?? nowMs + slowest(pool, fallMs) + tellingMs
       return known === Infinity ? nowMs + slowest(pool, riseSpreadMs) + tellingMs : known
     }
     return new Map(dead.map((pool) => [pool.name, dueMs(pool)]))
@@ -143,12 +148,17 @@ function enabled({ members }: Pool): string[] {
   return members.filter(({ state }) => state === 'enabled').map(({ name }) => name)
 }
 
-/** Longest time between the moments at which two nodes take the same dead member down. */
-function fallSpreadMs({ interval, timeout, fall }: HealthCheck): number {
+/**
+ * Longest time between the moments at which two nodes take the same dead member down.
+ * @param mayHaveConnected false: the probes get no connection, so none of them waits for a response
+ */
+function fallSpreadMs(check: HealthCheck, mayHaveConnected: boolean): number {
+  const { interval, timeout, connectTimeout = timeout, fall } = check
   // Intervals vary by ±10%, and one node may have probed just before the member died, the other just after.
   // Both wait for their timeouts alike, unless these are longer than the interval.
   const intervalMs = durationMs(interval)
-  return intervalMs * (0.2 * fall + 1) + (durationMs(timeout) > intervalMs ? durationMs(timeout) : 0)
+  const waitMs = durationMs(mayHaveConnected ? timeout : connectTimeout)
+  return intervalMs * (0.2 * fall + 1) + (waitMs > intervalMs ? waitMs : 0)
 }
 
 /** The same for a member that returns. */

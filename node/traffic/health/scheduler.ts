@@ -70,6 +70,7 @@ interface Job {
 
 const firstProbeWithinMs = 500
 const maxSleepMs = 1000
+const pageChecks: readonly string[] = ['http', 'https']
 export const maxWaitingProbes = 8192
 /** Probes per second. TIME_WAIT lasts 60 s, so this rate fills most of Linux's 28,232 default source ports. */
 const maxRateWithoutResets = 400
@@ -277,7 +278,10 @@ export class ProbeScheduler implements Scheduler {
     this.#reschedule(job)
   }
 
-  /** The interval counts from the actual start, so probes that start late become less frequent and never pile up. */
+  /**
+   * The interval counts from the actual start, so probes that start late become less frequent and never pile up. After a
+   * page has passed, it counts from the end: probes of a page that takes seconds would else keep the server busy all the time.
+   */
   #reschedule(job: Job): void {
     this.#running--
     if (job.slot !== undefined) this.#slots.finish(job.slot)
@@ -285,7 +289,9 @@ export class ProbeScheduler implements Scheduler {
     const { plan } = job.order
     const intervalMs = job.transitions.verdict === 'down' ? plan.downIntervalMs : plan.intervalMs
     const pauseMs = job.transitions.against > 0 ? plan.fastIntervalMs : undefined
-    const fromMs = pauseMs === undefined ? job.startedMs : performance.now()
+    const { verdict, against } = job.transitions
+    const hasGotPage = verdict === 'up' && against === 0 && pageChecks.includes(plan.target.type)
+    const fromMs = pauseMs !== undefined || hasGotPage ? performance.now() : job.startedMs
     this.#wheel.add(job, nextProbeMs(fromMs, pauseMs ?? intervalMs, this.#random(), this.#probesPerSecond))
     this.#startQueued()
   }

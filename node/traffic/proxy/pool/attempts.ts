@@ -727,12 +727,14 @@ export class Attempts implements Waiter {
 
   /**
    * A server refuses connections for a moment when it restarts, and another member does not have the client's session.
-   * After a timeout the client has waited long enough.
+   * After a timeout the client has waited long enough. As with HAProxy's `option redispatch`, the last of several retries
+   * goes to another member.
    */
   #waitsForOwnMember(code: ErrorCode): boolean {
     const pool = this.pool!
     const { retries, retryDelayMs } = pool.plan
-    if (code !== 'member-connect-failed' || retryDelayMs === 0 || this.#ownRetries >= retries) return false
+    if (code !== 'member-connect-failed' || retryDelayMs === 0) return false
+    if (this.#ownRetries >= (retries > 1 ? retries - 1 : retries)) return false
     return this.#persistent && this.stick!.named === this.index && pool.isEligible(this.index, this.#usesSpares)
   }
 

@@ -46,7 +46,7 @@ for (const protocol of ['http1', 'http2'])
     t.deepEqual([proxy.connections.length, proxy.active()], [3, 0])
   })
 
-test('bug: a sticky client waits for its restarting member, and moves only after the retries', (t) => {
+test('bug: a sticky client waits for its restarting member, and moves only with the last retry', (t) => {
   const proxy = FakeProxy.with(
     2,
     {},
@@ -69,12 +69,12 @@ test('bug: a sticky client waits for its restarting member, and moves only after
   const [other, own] = first.tried
   t.not(own, other, 'a new client waits for no member')
   const cookie = /Set-Cookie: ([^;]+)/.exec(first.response)![1]!
-  const waited = ask(cookie, 3)
-  t.deepEqual(waited.tried, [own, own, own, own])
+  const waited = ask(cookie, 2)
+  t.deepEqual(waited.tried, [own, own, own])
   t.notRegex(waited.response, /Set-Cookie/)
-  t.notRegex(ask(cookie, 4, 503).response, /Set-Cookie/, 'a replacement that fails too does not keep it')
-  const moved = ask(cookie, 4)
-  t.deepEqual(moved.tried, [own, own, own, own, other])
+  t.notRegex(ask(cookie, 3, 503).response, /Set-Cookie/, 'a replacement that fails too does not keep it')
+  const moved = ask(cookie, 3)
+  t.deepEqual(moved.tried, [own, own, own, other])
   t.regex(moved.response, /^HTTP\/1.1 204 .*Set-Cookie/s)
 })
 
