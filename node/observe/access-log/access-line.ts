@@ -329,8 +329,7 @@ export class AccessLines {
     }
     if (record.sni !== '') {
       this.#put(Part.sni)
-      const sni = Buffer.from(record.sni, 'latin1')
-      this.#escape(sni, 0, Math.min(sni.length, maxFieldBytes), true)
+      this.#escapeText(record.sni)
       this.#text('"')
     }
     if (note !== undefined) {
@@ -498,6 +497,19 @@ export class AccessLines {
       const byte = bytes[i]!
       if (plain[byte] === 1) buffer[at++] = byte
       else at = escapeByte(buffer, at, byte, json)
+    }
+    this.length = at
+  }
+
+  /** `#escape` for JSON, without the buffer that a string would need. @param text one byte for each character */
+  #escapeText(text: string): void {
+    const { buffer } = this
+    const end = Math.min(text.length, maxFieldBytes)
+    let at = this.length
+    for (let i = 0; i < end; i++) {
+      const byte = text.charCodeAt(i) & 0xff
+      if (plain[byte] === 1) buffer[at++] = byte
+      else at = escapeByte(buffer, at, byte, true)
     }
     this.length = at
   }

@@ -1,5 +1,5 @@
 /** The access log: escaping, the non-blocking ring buffer, and file rotation. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
@@ -308,6 +308,39 @@ test('an unwritable file is reported once and blocks nothing', async (t) => {
   await until('the fault', () => faults.length > 0)
   await log.stop()
   t.deepEqual(faults, ['the access log cannot be written'])
+})
+
+test('on a nearly full disk, the log gives up its oldest files, then waits, and goes on when there is room', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'haechi-access-'))
+  t.teardown(() => rmSync(directory, { recursive: true }))
+  const path = join(directory, 'access.log')
+  for (const age of [1, 2, 3]) writeFileSync(`${path}.${age}`, 'old\n')
+  const faults: unknown[] = []
+  let otherBlocks = 88
+  const statfs = async () => {
+    const oldBlocks = readdirSync(directory).filter((name) => name !== 'access.log').length
+    return { blocks: 100, bavail: 100 - otherBlocks - oldBlocks, bsize: 4096 }
+  }
+  const started = (line: string): AccessLog => {
+    const ring = allocateRing()
+    new LineRing(ring).write(Buffer.from(line), line.length, 1)
+    const log = new AccessLog({ file: [ring], stdout: [], path, statfs, log: (...args) => faults.push(args[2]) })
+    t.teardown(() => log.stop())
+    log.start()
+    return log
+  }
+  const holds = (text: string) => () => existsSync(path) && readFileSync(path, 'latin1') === text
+
+  started('a\n')
+  await until('the first line', holds('a\n'))
+  t.deepEqual(readdirSync(directory).toSorted(), ['access.log', 'access.log.1', 'access.log.2'])
+  otherBlocks = 91
+  started('b\n')
+  await until('the fault', () => faults.length > 0)
+  t.deepEqual([readdirSync(directory), holds('a\n')()], [['access.log'], true])
+  otherBlocks = 50
+  await until('the second line', holds('a\nb\n'))
+  t.deepEqual(faults, [{ error: 'the disk is almost full' }])
 })
 
 test('after the file is moved or deleted, lines go to a new one', async (t) => {

@@ -3,6 +3,7 @@
  * for it: during a write the rings fill up, and when they are full the workers drop and count lines.
  */
 import { constants } from 'node:fs'
+import { dirname } from 'node:path'
 import { LineRing } from '../rings/line-ring.ts'
 import { waitingDisk, writeStdout, type DiskFile } from '../../base/disk/disk.ts'
 
@@ -11,8 +12,18 @@ const fileBytes = 64 * 1024 * 1024
 export const oldFiles = 4
 const readEveryMs = 100
 const pieceBytes = 256 * 1024
-/** A full pipe or disk is tried again this often. */
+/** A full pipe is tried again this often. */
 const retryMs = 100
+/** The same for a full disk or a file that cannot be written, which may stay so for days. */
+const faultRetryMs = 500
+/**
+ * The log leaves this much of its disk free, or a tenth of a small disk. Sites log by default, so their requests must not
+ * take the space that the configuration needs. With less, the log itself would raise the critical finding `disk-full`.
+ */
+const reserveBytes = 256 * 1024 * 1024
+const reserveShare = 0.1
+/** The free space is read again after this many bytes. */
+const spaceCheckBytes = 1024 * 1024
 
 export interface AccessLogOptions {
   /** Rings by worker. */
@@ -25,6 +36,8 @@ export interface AccessLogOptions {
   readonly isRotatedExternally?: boolean
   /** Size at which the file is rotated, in bytes; default 64 MiB. */
   readonly fileBytes?: number
+  /** Reads the size and the free space of the file's disk. */
+  readonly statfs?: (directory: string) => Promise<{ bavail: number; blocks: number; bsize: number }>
 }
 
 /** One destination: its rings, and the write that is under way. */
@@ -87,6 +100,7 @@ export class AccessLog {
   #handle: DiskFile | undefined
   #inode = 0
   #size = 0
+  #bytesUntilSpaceCheck = 0
   #out: DiskFile | 'as it is' | undefined
   #lastFault = ''
   #ending = false
@@ -159,14 +173,29 @@ export class AccessLog {
     await this.#keep(
       'the access log cannot be written',
       async (from) => {
+        if (this.#bytesUntilSpaceCheck <= 0) await this.#makeRoom()
         const { bytesWritten } = await (await this.#currentFile()).write(data, from)
         this.#size += bytesWritten
+        this.#bytesUntilSpaceCheck -= bytesWritten
         return bytesWritten
       },
       data.length,
     )
     if (this.#options.isRotatedExternally) return
     if (this.#size >= (this.#options.fileBytes ?? fileBytes)) await this.#rotate()
+  }
+
+  /** Deletes the oldest rotated files until the disk has its reserve. @throws if that is not enough */
+  async #makeRoom(): Promise<void> {
+    const { path, isRotatedExternally, statfs = (directory) => waitingDisk.statfs(directory) } = this.#options
+    for (let age = isRotatedExternally ? 0 : oldFiles; ; age--) {
+      // A file system that does not tell its size still gets the log.
+      const { bavail, blocks, bsize } = await statfs(dirname(path)).catch(() => ({ bavail: 0, blocks: 0, bsize: 0 }))
+      if (bavail * bsize >= Math.min(reserveBytes, reserveShare * blocks * bsize)) break
+      if (age === 0) throw new Error('the disk is almost full')
+      await waitingDisk.rm(`${path}.${age}`, { force: true })
+    }
+    this.#bytesUntilSpaceCheck = spaceCheckBytes
   }
 
   /** The file now at the path. A program such as logrotate may have moved, deleted or truncated the open one. */
@@ -218,8 +247,9 @@ export class AccessLog {
         from += await write(from)
         this.#lastFault = ''
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') this.#fault(what, error)
-        await new Promise((resolve) => setTimeout(resolve, retryMs).unref())
+        const isBusy = (error as NodeJS.ErrnoException).code === 'EAGAIN'
+        if (!isBusy) this.#fault(what, error)
+        await new Promise((resolve) => setTimeout(resolve, isBusy ? retryMs : faultRetryMs).unref())
       }
     }
   }
