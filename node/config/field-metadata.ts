@@ -298,6 +298,8 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/pools/[]/xds/enabled': {"type":"boolean","optional":true,"implied":true},
   '/pools/[]/xds/listener': {"type":"name","optional":true},
   '/pools/[]/xds/host': {"type":"text","optional":true},
+  '/pools/[]/clear': {"type":"list","optional":true,"appliesToTraffic":["http","https","tcp","tls-passthrough","udp","nat","direct","xds"]},
+  '/pools/[]/clear/[]': {"type":"choice","choices":["all","healthCheck.type","healthCheck.path","healthCheck.host","healthCheck.expectStatus","healthCheck.timeout","healthCheck.connectTimeout","healthCheck.downInterval","retries","retryDelay","abortOnClose","serveWhenSlow","passiveHealth","passiveHealth.failures","passiveHealth.minimumClients","passiveHealth.maxEjected","passiveHealth.maxEjectionTime","tls.applyToChecks"]},
   '/pools/[]/alarms': {"type":"object","optional":true,"appliesToTraffic":["http","https","tcp","tls-passthrough","udp","nat","direct","xds"]},
   '/pools/[]/alarms/errorRatePercent': {"type":"integer","optional":true,"min":0,"max":100},
   '/pools/[]/alarms/latencyMs': {"type":"integer","optional":true,"min":1,"max":60000},

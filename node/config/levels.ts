@@ -89,6 +89,8 @@ export function newerFields(
   const loaded = migrate(storedForm(document, true))
   return found.filter(({ field }) => {
     const keys = field.split('/').slice(1)
+    // That release gives no pool the defaults of a site, so it has nothing to clear.
+    if (keys[0] === 'pools' && keys.at(-1) === 'clear') return false
     const ownerIn = (value: unknown): object =>
       keys.slice(0, -1).reduce((one, key) => Reflect.get(one, key), value as object)
     return keys.at(-1) !== 'clear' || !survivesDowngrade(ownerIn(document), ownerIn(loaded))

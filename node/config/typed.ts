@@ -24,6 +24,7 @@ import {
   typedStatuses,
 } from './typed-values.ts'
 import { atOnce, type Steps } from '../base/slices/steps.ts'
+import { mapNamedPools, withStatedDefaults } from './expansion/named-pools.ts'
 import { migrateInput } from './format/migrate.ts'
 import { mapParts, type PartPlace } from './parts.ts'
 import { same } from './values/same.ts'
@@ -63,7 +64,8 @@ export function* inputSteps(
     : value
   const withParts = yield* mapParts(document, known?.stored, (part, place) => normalizer.part(part, place))
   const normalized = normalizer.value(withParts, ConfigurationDocument as unknown as SchemaNode, '', '')
-  const result = yield* (isFragment === true ? schemaSteps : checkSteps)(normalized, known)
+  const stated = isFields(normalized) ? mapNamedPools(normalized, normalized['sites'], withStatedDefaults) : normalized
+  const result = yield* (isFragment === true ? schemaSteps : checkSteps)(stated, known)
   const refused = normalizer.refused.problems
   if (result.ok && refused.length === 0) {
     const hasNoStates = known !== undefined && known.stored.operationalState === undefined

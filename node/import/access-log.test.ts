@@ -21,6 +21,10 @@ const nginx = (format: string, inside = '') =>
     access_log /var/log/a.log own; server { listen 80; location / { proxy_pass http://10.0.0.1; } ${inside} } }`,
   )
 
+test('nginx: `access_log off` stays off, although sites log by default', (t) => {
+  t.is(nginx('$status', 'access_log off;').accessLog?.format, 'off')
+})
+
 test('HAProxy: captures become fields in the order of their slots, and the format stays', (t) => {
   const { accessLog, fields, notes } = haproxy(
     'capture response header X-Cache len 10',

@@ -42,7 +42,7 @@ export function nginxHttpDefaults(certificates: string): string {
   proxy_set_header X-Forwarded-Proto $scheme;`
 }
 
-function haproxy({ host, certificates }: Placement, http3: boolean): string {
+function haproxy({ host, certificates }: Placement, http3: boolean, logs = false): string {
   return `global
   nbthread 1
   maxconn 4000
@@ -52,6 +52,7 @@ listen web
   bind ${host}:${ports.http}
   bind ${host}:${ports.tls} ssl crt ${certificates}/site.pem alpn h2,http/1.1
   ${http3 ? `bind quic4@${host}:${ports.tls} ssl crt ${certificates}/site.pem alpn h3` : ''}
+  ${logs ? 'log stdout format raw local0\n  option httplog' : ''}
   option forwardfor
   http-request set-header X-Forwarded-Proto https
   server a ${member}
@@ -62,11 +63,11 @@ listen tunnel
 `
 }
 
-function nginx({ host, certificates }: Placement, http3: boolean): string {
+function nginx({ host, certificates }: Placement, http3: boolean, logs = false): string {
   return `${nginxMain}
 http {
   ${nginxHttpDefaults(certificates)}
-  access_log off;
+  access_log ${logs ? 'access.log combined' : 'off'};
   upstream web { server ${member}; keepalive 256; keepalive_requests 100000000; }
   server {
     listen ${host}:${ports.http};
@@ -99,6 +100,11 @@ function haechi({ host: address }: Placement, http3: boolean, persistence?: obje
 /** Only for Haechi. */
 export function startPersistent(product: Product, placement: Placement, persistence: object): Promise<Instance> {
   return startProcess(product, placement, haechi(placement, false, persistence))
+}
+
+/** A peer that writes its usual line for each request to `access.log`. */
+export function startLoggingPeer(product: Product, placement: Placement): Promise<Instance> {
+  return startProcess(product, placement, (product.kind === 'nginx' ? nginx : haproxy)(placement, false, true))
 }
 
 export function startPlain(product: Product, placement: Placement, http3 = false): Promise<Instance> {

@@ -12,7 +12,7 @@ import { pathToFileURL } from 'node:url'
 import { freePort } from '../../../testing/ports.ts'
 import { makeCertificate } from '../../bench/proxy/systems.ts'
 import { browserCookies, browserHeaders } from '../../bench/traffic/content.ts'
-import { createSite, node } from '../../bench/traffic/site/create.ts'
+import { createSite, node, send } from '../../bench/traffic/site/create.ts'
 import { LoopbackCluster } from '../../e2e/loopback-cluster.ts'
 import type { Checkout } from '../checkout.ts'
 import { loopbackAddress, until } from '../machine.ts'
@@ -60,6 +60,9 @@ export async function measureRequest(checkout: Checkout, scratch: string): Promi
     const servers = [`127.0.0.1:${(member.address() as AddressInfo).port}`]
     const body = { hosts: [host], servers, certificate: 'site', address, httpsPort, redirect: false }
     await createSite(cluster, certificates, { method: 'POST', path: '/sites', body })
+    // A site of 0.8.0 logs only if its listener says so, and both versions must do the same work.
+    const listener = (await cluster.api(node, 'GET', '/listeners/https')).body as object
+    await send(cluster, { method: 'PUT', path: '/listeners/https', body: { accessLog: {}, ...listener } })
     const browse = async (count: number): Promise<true> => {
       const options = { servername: host, ca, settings: { initialWindowSize: 6 * 2 ** 20 } }
       const session = connectHttp2(`https://${address}:${httpsPort}`, options)

@@ -5,7 +5,8 @@ import { contentOf } from './content.ts'
 import { appCookie, memberPorts, userHeader } from './sites.ts'
 
 function respond({ url = '', headers, socket }: IncomingMessage, upload: string, response: ServerResponse): void {
-  if (url === '/health') return void response.end('ok')
+  // Only health checks ask for the front page.
+  if (url === '/') return void response.end('ok')
   const isShared = url.startsWith('/shared/')
   response.setHeader('content-type', 'text/html')
   response.setHeader('cache-control', isShared ? 'public, max-age=20' : 'private')

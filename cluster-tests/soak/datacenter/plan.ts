@@ -73,7 +73,7 @@ export const plannedFaults: readonly PlannedFault[] = [
   { name: 'dead-port', fault: datacenterFaults['dead-port'], ...fastGrey },
   { name: 'pulled-cable', fault: datacenterFaults['pulled-cable'], ...fastGrey },
   { name: 'lossy-port', fault: datacenterFaults['lossy-port'], ...slowGrey },
-  // The status shows it when a default health check of each member of a pool has timed out.
+  // The status shows it when a default health check of each member of a pool has got no connection.
   {
     name: 'server-lan',
     fault: datacenterFaults['dead-port'],

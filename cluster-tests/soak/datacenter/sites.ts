@@ -71,9 +71,6 @@ const entryOf = (site: Site): object => ({
   listen: [site.vip],
   servers: site.members,
   persistence: { type: site.persistence, ...persistenceSettings[site.persistence] },
-  // The stated times are those of a pool's defaults. A site's own would outlast the visitors' timeout.
-  healthCheck: { path: '/health', interval: '2s', timeout: '2s' },
-  retryDelay: '100ms',
   rateLimit: { requests: 1000, per: '1s' },
   headers: { setRequest: [{ name: 'X-Site', value: site.name }] },
   ...(site.hasCache && { cache: {} }),

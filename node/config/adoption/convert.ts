@@ -14,6 +14,8 @@ import { freeName, isCatchAll, isDomainRedirect, listsAny, namesOf, nameLike } f
 import { siteIndexOf } from '../sites/site-index.ts'
 import { checkSteps } from '../validate.ts'
 import { routeHostCovers } from '../values/host-patterns.ts'
+import { mapNamedPools, withoutWebDefaults } from '../expansion/named-pools.ts'
+import type { Fields } from '../values/fields.ts'
 import { withAnchorsMoved, withOwnOrders, withOwnPools, withoutImpliedParts } from './absorb.ts'
 import { certificatesOf, redirectedNames, withListen, type CertificateOf } from './front.ts'
 import { withRouting } from './routing.ts'
@@ -218,7 +220,11 @@ function* withEntries(
   document = withAnchorsMoved(stored, document)
   const names = new Set(entries.keys())
   yield
-  document = yield* withOwnOrders(revision.next(yield* withOwnPools(document, names)), names)
+  // The defaults of a site's servers would change the checks and retries that the routes' pools have had.
+  const keeping = (pool: Fields): Fields =>
+    revision.expansion.webPools.has(pool['name'] as string) ? pool : withoutWebDefaults(pool)
+  document = mapNamedPools(yield* withOwnPools(document, names), [...entries.values()], keeping)
+  document = yield* withOwnOrders(revision.next(document), names)
   return yield* withoutImpliedParts(revision.next(document), touched, certificateOf)
 }
 

@@ -7,6 +7,7 @@ import { inboundRedirect } from '../expansion/site-routes.ts'
 import type { ExpandedDocument, Listener } from '../schema/document.ts'
 import type { Listen } from '../schema/site-routing.ts'
 import type { SiteEntry } from '../schema/site.ts'
+import { accessLogDefaults } from '../values/log-variables.ts'
 import { sameValue } from '../values/compare.ts'
 import { without } from '../values/fields.ts'
 import { placesOf } from '../values/listener-address.ts'
@@ -20,12 +21,13 @@ export type CertificateOf = (listener: Listener, host: string) => string | undef
 
 /** Whether a listener has only the settings of one that a site would get without it. */
 export function hasOnlyDefaults(listener: Listener): boolean {
-  const { name, protocol, port, tls } = listener
+  const { name, protocol, port, tls, accessLog } = listener
   const plain = completed(shapes.listener, { name, protocol, port, ...placesOf(listener)[0] })
   const hasUsualTls =
     tls === undefined ||
     sameValue({ ...without(tls, 'certificateByHost'), certificates: [] }, completed(shapes.listenerTls, {}))
-  return hasUsualTls && sameValue({ ...without(listener, 'tls'), routes: [] }, plain)
+  const hasUsualLog = accessLog === undefined || sameValue(accessLog, accessLogDefaults)
+  return hasUsualTls && hasUsualLog && sameValue({ ...without(listener, 'tls', 'accessLog'), routes: [] }, plain)
 }
 
 /** The names that have nothing but a redirect to the site, on each of its listeners. */

@@ -81,7 +81,7 @@ test('a path without a target follows its parent, and its servers get the same p
 test('servers get the defaults of publishing; a path inherits sticky sessions, but not the health path or TLS', (t) => {
   const document = read(`${shop}    healthCheck: {path: /healthz}\n    serverTls: {verify: false}\n`)
   t.like(poolOf(document, 'shop'), {
-    healthCheck: { type: 'https', host: 'shop.test', path: '/healthz', expectStatus: '200-399', interval: '5s' },
+    healthCheck: { type: 'https', host: 'shop.test', path: '/healthz', expectStatus: '200-399', interval: '2s' },
     passiveHealth: { failures: 10, minimumClients: 3 },
     retries: 3,
     serveWhenSlow: true,

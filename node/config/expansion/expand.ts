@@ -15,6 +15,7 @@ import type { SiteEntry } from '../schema/site.ts'
 import { freeName } from '../sites/route-hosts.ts'
 import { frozen } from '../values/frozen.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
+import { accessLogDefaults } from '../values/log-variables.ts'
 import { same } from '../values/same.ts'
 import { completed } from './complete.ts'
 import { ExpandedSite, siteNames, type Order, type Pin } from './expanded-site.ts'
@@ -23,6 +24,8 @@ import { mergedRoutes, type Block } from './route-positions.ts'
 import { shapes } from './shapes.ts'
 import { hasRouting } from './site-routes.ts'
 import { markOfPool } from './marks.ts'
+import { expandedPool } from './named-pools.ts'
+import { webPoolsOf, type WebPools } from './pool-users.ts'
 
 export interface Expansion {
   readonly stored: ConfigurationDocument
@@ -31,6 +34,8 @@ export interface Expansion {
   readonly problems: readonly Problem[]
   /** The listeners that only sites need, without their routes and certificates. */
   readonly implicit: readonly Listener[]
+  /** The declared pools that get the defaults of a site's servers. */
+  readonly webPools: WebPools
   /** The sites with a target, by name, each with its index in `sites`. */
   readonly sites: ReadonlyMap<
     string,
@@ -44,9 +49,12 @@ interface Additions {
   readonly certificates: Set<string>
   readonly pins: Pin[]
   defaultSite?: string
+  /** One of them has not turned its access log off. */
+  isLogged?: true
 }
 
 const sitesPerStep = 64
+const poolsPerStep = 128
 const noSites: Expansion['sites'] = new Map()
 const expandedSites = new WeakMap<SiteEntry, ExpandedSite>()
 
@@ -75,6 +83,7 @@ const plain = (document: ConfigurationDocument): Expansion => ({
   document: document as AnyDocument as ExpandedDocument,
   problems: [],
   implicit: [],
+  webPools: new Map(),
   sites: noSites,
 })
 
@@ -107,9 +116,16 @@ class Assembly {
 
   *run(): Steps<Expansion> {
     const stored = this.#stored
+    const webPools = webPoolsOf(stored)
+    const pools: Pool[] = []
+    for (const pool of stored.pools) {
+      pools.push(webPools.has(pool.name) ? expandedPool(pool, webPools.get(pool.name)) : pool)
+      if (webPools.size > 0 && pools.length % poolsPerStep === 0) yield
+    }
+    const declaredPools = pools.slice()
     let byName: ReadonlyMap<string, Pool> | undefined
     const declared = (name: string): Pool | undefined =>
-      (byName ??= new Map(stored.pools.map((pool) => [pool.name, pool]))).get(name)
+      (byName ??= new Map(declaredPools.map((pool) => [pool.name, pool]))).get(name)
     const previous = this.#previous
     const expanded: { readonly site: ExpandedSite; readonly index: number }[] = []
     let isPlacedAlike = previous?.problems.length === 0 && hasSamePlaces(previous.stored, stored)
@@ -127,7 +143,7 @@ class Assembly {
     }
     // Most changes concern only servers, and leave all listeners as they are.
     const kept = isPlacedAlike && expanded.length === previous!.sites.size ? previous : undefined
-    const [policies, pools, orders] = [[...stored.sites!], [...stored.pools], [] as Order[]]
+    const [policies, orders] = [[...stored.sites!], [] as Order[]]
     for (const { site, index } of expanded) {
       if (index % sitesPerStep === 0) yield
       const homes = kept?.sites.get(site.entry.name)!.homes ?? this.#place(site, index)
@@ -160,7 +176,7 @@ class Assembly {
     }
     const document = sections as ExpandedDocument
     if (Object.isFrozen(stored)) frozen(document)
-    return { stored, document, problems: this.#problems, implicit, sites: this.#sites }
+    return { stored, document, problems: this.#problems, implicit, webPools, sites: this.#sites }
   }
 
   /** Adds the routes and certificates of a site to its listeners. */
@@ -184,6 +200,7 @@ class Assembly {
       if (added === undefined)
         this.#additions.set(listener, (added = { blocks: [], certificates: new Set(), pins: [] }))
       added.blocks.push(...placed.blocks)
+      if (entry.accessLog?.format !== 'off') added.isLogged = true
       if (entry.defaultOn?.includes(listener.name) && (added.defaultSite ??= entry.name) !== entry.name)
         report({
           field: '/defaultOn',
@@ -227,9 +244,10 @@ class Assembly {
             certificates,
             ...(pins && { certificateByHost: [...(listener.tls?.certificateByHost ?? []), ...added.pins] }),
           })
+    const accessLog = listener.accessLog ?? (added.isLogged && accessLogDefaults)
     const ownTls = reused(tls, previous?.tls, hasSameItems(tls?.certificateByHost, previous?.tls?.certificateByHost))
     return reused(
-      completed<Listener>(shapes.listener, { ...listener, routes, tls: ownTls }),
+      completed<Listener>(shapes.listener, { ...listener, routes, tls: ownTls, accessLog }),
       previous,
       routes === previous?.routes && ownTls === previous.tls,
     )

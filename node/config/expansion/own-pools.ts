@@ -10,9 +10,9 @@ import { sameValue } from '../values/compare.ts'
 import { isFields, without, type Fields } from '../values/fields.ts'
 import { rewrittenHost } from '../values/predicted-request.ts'
 import { conditionTexts, isPlainPath } from '../values/site-path.ts'
-import { healthStatuses, webCheckTiming } from '../values/web-check.ts'
 import { completed } from './complete.ts'
 import { poolSettingNames, shapes } from './shapes.ts'
+import { withWebDefaults, type FrontPage } from './web-defaults.ts'
 
 /** A site, one of its paths, or its canary. */
 export type ServerOwner = SiteEntry | EntryPath | NonNullable<SiteEntry['canary']>
@@ -33,10 +33,6 @@ const siteNames: Readonly<Record<string, string>> = {
 }
 export const fieldInSite = (field: string): string => siteNames[field] ?? field
 const poolFields = Object.keys(shapes.pool).filter((field) => poolSettingNames.includes(fieldInSite(field)))
-
-const defaults = { serveWhenSlow: true, abortOnClose: true, retries: 3, retryDelay: '1s' } as const
-/** Ejections are few and short, because the remaining servers must carry the load. */
-const passiveDefaults = { failures: 10, minimumClients: 3, maxEjected: 10, maxEjectionTime: '1m' } as const
 
 export const firstExactHost = ({ hosts }: Pick<SiteEntry, 'hosts'>): string | undefined =>
   hosts.find((host) => !host.startsWith('*.'))
@@ -118,32 +114,19 @@ function rewriteOf(owner: SiteEntry | EntryPath): SiteEntry['rewrite'] {
   return (main ?? owner).rewrite
 }
 
-/** The path that servers get for their site's front page. */
-function frontPageOf(owner: SiteEntry | EntryPath): string {
-  const prefix = 'hosts' in owner && rewriteOf(owner) === owner.rewrite ? owner.rewrite?.prefix : undefined
-  return `${prefix?.replace(/\/+$/, '') ?? ''}/`
+/** The request that an owner's servers get for the site's front page. */
+export function frontPageOf(site: SiteEntry, owner: SiteEntry | EntryPath): FrontPage {
+  const rewrite = rewriteOf(owner)
+  const prefix = 'hosts' in owner && rewrite === owner.rewrite ? rewrite?.prefix : undefined
+  return { host: rewrittenHost(firstExactHost(site), rewrite), path: `${prefix?.replace(/\/+$/, '') ?? ''}/` }
 }
 
 /** The pool of the `servers` of a site or path. */
 function poolOf(site: SiteEntry, owner: SiteEntry | EntryPath): Pool {
-  const given = { ...defaults, ...settingsOf(site, owner) } as Partial<Pool>
-  const { tls, healthCheck, passiveHealth, persistence } = given
-  const { type = tls === undefined || tls.enabled === false ? 'http' : 'https', path } = healthCheck ?? {}
-  const webCheck = (type === 'http' || type === 'https') && {
-    host: rewrittenHost(firstExactHost(site), rewriteOf(owner)),
-    path: frontPageOf(owner),
-    expectStatus: path === undefined ? healthStatuses.withoutPath : healthStatuses.withPath,
-    ...webCheckTiming,
-  }
-  return completed(shapes.pool, {
-    ...given,
-    name: poolNameOf(site, owner),
-    members: owner.servers,
-    healthCheck: completed(shapes.healthCheck, { type, ...webCheck, ...healthCheck }),
-    passiveHealth: completed(shapes.passiveHealth, { ...passiveDefaults, ...passiveHealth }),
-    persistence: persistence?.type === 'none' ? undefined : persistence,
-    tls: tls && completed(shapes.poolTls, { applyToChecks: true, ...tls }),
-  })
+  const { persistence, ...settings } = settingsOf(site, owner) as Partial<Pool>
+  const own = { name: poolNameOf(site, owner), members: owner.servers }
+  const sticky = persistence?.type !== 'none' && { persistence }
+  return withWebDefaults({ ...settings, ...sticky, ...own }, frontPageOf(site, owner))
 }
 
 export function canaryModelOf(
@@ -166,7 +149,7 @@ export function ownPoolsOf(site: SiteEntry, declared: (name: string) => Pool | u
     if (owner.servers === undefined) return []
     if (!('percent' in owner)) return { owner, field, pool: poolOf(site, owner) }
     const model = canaryModelOf(site, owner, declared)
-    const settings = without(model, 'description', 'discover', 'xds', 'managedBy', 'trackPool')
+    const settings = without(model, 'description', 'discover', 'xds', 'managedBy', 'trackPool', 'clear')
     const maintenance = owner.poolMaintenance ?? canaryPageOf(model)
     const own = { name: poolNameOf(site, owner), members: owner.servers, maintenance }
     return { owner, field, pool: completed<Pool>(shapes.pool, { ...settings, ...own }) }
@@ -223,5 +206,5 @@ export function withOwnPool<Owner extends SiteEntry | EntryPath>(
           set(field, { ...((result as Fields)[field] as Fields), [key]: wanted[key] })
     }
   }
-  return sameValue(given(), pool) ? result : undefined
+  return sameValue(given(), without(pool, 'clear')) ? result : undefined
 }

@@ -4,15 +4,26 @@
  */
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
+import { isLogging } from '../filters/access-log.ts'
 import type { ConfigurationDocument, ExpandedDocument, Listener, Pool, Problem, Route } from '../schema/document.ts'
 import type { EntryRoute } from '../schema/site-routing.ts'
 import type { EntryPath, SiteEntry, SitePolicy } from '../schema/site.ts'
 import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
+import { accessLogDefaults } from '../values/log-variables.ts'
 import { pathKey } from '../values/site-path.ts'
 import { asDeclared, type Expansion } from './expand.ts'
+import { storedPool } from './named-pools.ts'
 import { originOf, sitesOn, type Origin } from './origins.ts'
-import { canaryModelOf, canaryPageOf, ownPoolsOf, withOwnPool, withoutTarget } from './own-pools.ts'
+import {
+  canaryModelOf,
+  canaryPageOf,
+  frontPageOf,
+  ownerOfCanary,
+  ownPoolsOf,
+  withOwnPool,
+  withoutTarget,
+} from './own-pools.ts'
 import { routingFieldNames, shapes } from './shapes.ts'
 import { completed } from './complete.ts'
 import { commonEnds } from '../values/list-edit.ts'
@@ -52,7 +63,8 @@ export function withSitePool(
         ? undefined
         : withOwnPool(site, owner, pool)
   const next = fitted ?? { ...withoutTarget(owner), pool: pool.name }
-  const declared = fitted === undefined ? [pool] : []
+  const frontPage = frontPageOf(site, 'percent' in owner ? ownerOfCanary(site, owner) : owner)
+  const declared = fitted === undefined ? [storedPool(pool, frontPage)] : []
   if ('percent' in next) {
     if (owner === site.canary) return { site: { ...site, canary: next }, declared }
     const paths = site.paths!.map((one) => (one.canary === owner ? { ...one, canary: next } : one))
@@ -97,6 +109,12 @@ function withDifference<Target extends object>(target: Target, old: Fields, next
     ...without(target, ...fields),
     ...Object.fromEntries(Object.entries(next).filter(([key]) => fields.includes(key))),
   }
+}
+
+/** A listener that serves sites logs by default. So that default is not stored, and a log that is removed is turned off. */
+function withWrittenLog(old: Listener, next: Listener, declared: Listener | undefined): Listener {
+  if (sameValue(old.accessLog, next.accessLog)) return declared?.accessLog ? next : without(next, 'accessLog')
+  return { ...next, accessLog: next.accessLog ?? { ...accessLogDefaults, format: 'off' } }
 }
 
 class Edits {
@@ -167,9 +185,9 @@ class Edits {
   }
 
   #pools(): Pool[] {
-    const { stored, document } = this.#expansion
+    const { document } = this.#expansion
     const added: Pool[] = []
-    const find = (name: string): Pool | undefined => [...added, ...stored.pools].find((pool) => pool.name === name)
+    const find = (name: string): Pool | undefined => [...added, ...document.pools].find((pool) => pool.name === name)
     const declared = this.#declaredIn(document.pools, this.#edited.pools, (origin, { name }, pool) => {
       if (pool === undefined) return this.#refuse(origin, siteRuleMessages.poolOfSite({ name, site: origin.site }))
       const position = added.findIndex((one) => one.name === name)
@@ -178,7 +196,20 @@ class Edits {
       this.#entries.set(origin.site, next.site)
       added.push(...next.declared)
     })
-    return [...declared, ...added]
+    return [...this.#withoutDefaults(declared), ...added]
+  }
+
+  /** Declared pools without the defaults that they have from a site. */
+  #withoutDefaults(pools: Pool[]): Pool[] {
+    const { stored, document, webPools } = this.#expansion
+    if (webPools.size === 0) return pools
+    const indexes = new Map(stored.pools.map(({ name }, at) => [name, at]))
+    return pools.map((pool) => {
+      const at = webPools.has(pool.name) ? indexes.get(pool.name) : undefined
+      if (at === undefined) return pool
+      const old = stored.pools[at]!
+      return sameValue(pool, document.pools[at]) ? old : storedPool(pool, webPools.get(pool.name), old)
+    })
   }
 
   #listeners(): Listener[] {
@@ -194,7 +225,10 @@ class Edits {
       if (old === undefined) return listener
       const declared = stored.listeners[document.listeners.indexOf(old)]
       if (sameValue(old, listener)) return declared ?? []
-      return old === declared ? listener : this.#declaredListener(old, listener, declared)
+      if (old === declared) return listener
+      const next = declared === undefined ? this.#withLogInSites(old, listener) : listener
+      if (sameValue(old, next)) return []
+      return this.#declaredListener(old, withWrittenLog(old, next, declared), declared)
     })
     for (const old of gone.filter((one) => document.listeners.indexOf(one) >= stored.listeners.length)) {
       const { index, site } = sitesOn(this.#expansion, old)[0]!
@@ -208,6 +242,20 @@ class Edits {
         )
     }
     return listeners
+  }
+
+  /** The switch for the log of an implicit listener goes to its sites. Returns the listener without that edit. */
+  #withLogInSites(old: Listener, listener: Listener): Listener {
+    const isOn = isLogging(listener.accessLog)
+    const isUsual = !isOn || sameValue(listener.accessLog, accessLogDefaults)
+    if (!isUsual || isOn === isLogging(old.accessLog)) return listener
+    for (const { site } of sitesOn(this.#expansion, old)) {
+      const entry = this.#entries.get(site.entry.name)!
+      const accessLog = { ...without(entry.accessLog ?? {}, 'format'), ...(!isOn && { format: 'off' as const }) }
+      const isWritten = Object.keys(accessLog).length > 0
+      this.#entries.set(entry.name, { ...without(entry, 'accessLog'), ...(isWritten && { accessLog }) })
+    }
+    return { ...without(listener, 'accessLog'), ...(old.accessLog && { accessLog: old.accessLog }) }
   }
 
   #declaredListener(old: Listener, listener: Listener, declared: Listener | undefined): Listener {

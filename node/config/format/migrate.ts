@@ -2,6 +2,7 @@
  * Brings a document of any release to today's form: a revision, a scheduled change, a backup or a user's file. The rest
  * of the code knows only that form. Stored texts and their hashes never change. Pure.
  */
+import { mapNamedPools, withoutWebDefaults } from '../expansion/named-pools.ts'
 import { isFields, without, type Fields } from '../values/fields.ts'
 import { withPoolRetries, withRetriesNumbers } from './pool-retries.ts'
 import { keepingEffect, withoutClear } from './replaced-groups.ts'
@@ -19,10 +20,14 @@ interface Step {
   readonly meaningLevel?: number
 }
 
+/** Up to 0.8.0, a declared pool had the schema's defaults even if a site named it. `withoutClear` undoes this step. */
+const keepingPoolDefaults = (document: Fields): Fields => mapNamedPools(document, document['sites'], withoutWebDefaults)
+
 /** Oldest first. Loading puts keys in order and fills in defaults, so those need no `up`. */
 const steps: readonly Step[] = [
   { up: withPoolRetries, down: withRetriesNumbers },
   { up: keepingEffect, down: withoutClear, meaningLevel: 12 },
+  { up: keepingPoolDefaults, meaningLevel: 12 },
 ]
 
 /** A key of stored texts and backups, but of no loaded document. */

@@ -25,9 +25,13 @@ function written(name: string, group: Fields): Fields {
 export const keepingEffect = (document: Fields): Fields =>
   withoutInheritance(document, { written, toleranceFor, withInherited: withSiteExclusions })
 
-/** 0.8.0 needs no `clear`, because it inherits nothing within a group. */
-export const withoutClear = (document: Fields): Fields =>
-  mapLevels(document, (level) => (clearedBy(level).length === 0 ? level : without(level, 'clear')))
+/** 0.8.0 needs no `clear`, because it inherits nothing within a group, and gives a pool no defaults of a site. */
+export function withoutClear(document: Fields): Fields {
+  const result = mapLevels(document, (level) => (clearedBy(level).length === 0 ? level : without(level, 'clear')))
+  const pools = (result['pools'] ?? []) as readonly Fields[]
+  if (!pools.some((pool) => 'clear' in pool)) return result
+  return { ...result, pools: pools.map((pool) => ('clear' in pool ? without(pool, 'clear') : pool)) }
+}
 
 /** The document as 0.8.0 holds it in memory. */
 export const withFilledDefaults = <Document extends Fields>(document: Document): Document =>

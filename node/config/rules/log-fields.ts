@@ -1,16 +1,34 @@
 /** Validates the further fields of an access log. `templates.ts` checks what holds for every template. */
 import { logFieldMessages } from '../../../messages/en/log-fields.ts'
 import type { Message } from '../../../messages/message.ts'
+import { accessLogOf } from '../filters/access-log.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { Listener } from '../schema/document.ts'
 import { isLoggable, isOfConnection, isSecretVariable } from '../values/log-variables.ts'
+import { entriesWith } from '../values/per-part.ts'
 import { variablesIn, writtenName, type Variable } from '../values/variables.ts'
 import { checkUnique } from './unique-names.ts'
 
-export function checkLogFields({ accessLog, protocol }: Listener, listenerField: string, out: ProblemList): void {
-  const { format, fields = [] } = accessLog ?? {}
+/** Those of a listener and its routes. */
+export function checkLogFields(listener: Listener, field: string, out: ProblemList): void {
+  const { accessLog, protocol, routes } = listener
+  checkFields(accessLog, protocol, `${field}/accessLog/fields`, out)
+  for (const [at, route] of entriesWith(routes, 'accessLog')) {
+    // The format must hold the listener's fields too, and a route's own are checked where they are written.
+    const log = accessLogOf(listener, route)!
+    const { fields = log.fields ?? [] } = route.accessLog!
+    checkFields({ ...log, fields }, protocol, `${field}/routes/${at}/accessLog/fields`, out)
+  }
+}
+
+function checkFields(
+  log: Listener['accessLog'],
+  protocol: Listener['protocol'],
+  field: string,
+  out: ProblemList,
+): void {
+  const { format, fields = [] } = log ?? {}
   if (fields.length === 0) return
-  const field = `${listenerField}/accessLog/fields`
   const isHttp = protocol === 'http' || protocol === 'https'
   if (protocol === 'udp' || protocol === 'dns') return out.add(field, logFieldMessages.notForProtocol({ protocol }))
   if (format === 'common' || format === 'combined' || (format === 'haproxy' && !isHttp))

@@ -72,11 +72,9 @@ export function ownTemplates(owner: Listener | Route | SitePart['owner'], field:
       if (variables === true) add(value, `headers/${list}/${index}/value`)
   }
   for (const [index, rule] of owner.replace?.rules?.entries() ?? []) add(rule.with, `replace/rules/${index}/with`)
-  if ('routes' in owner) {
-    for (const [index, { value }] of owner.accessLog?.fields?.entries() ?? [])
-      add(value, `accessLog/fields/${index}/value`)
-    return uses
-  }
+  for (const [index, { value }] of (owner as Partial<Route>).accessLog?.fields?.entries() ?? [])
+    add(value, `accessLog/fields/${index}/value`)
+  if ('routes' in owner) return uses
   const { match, redirect, respond, rewrite } = owner as Partial<Route>
   for (const [index, { value }] of match?.values?.entries() ?? []) add(value, `match/values/${index}/value`)
   add(redirect?.location, 'redirect/location')

@@ -1,6 +1,7 @@
 /** Configuration schema for pools and their members. */
 import Type, { type Static } from 'typebox'
 import { rulesMessages } from '../../../messages/en/rules.ts'
+import { webDefaultFields } from '../values/web-default-fields.ts'
 import { alarmThresholdFields } from './alarm-thresholds.ts'
 import { Balance, memberBalanceFields, poolBalanceFields } from './balance.ts'
 import { HealthCheck, poolHealthFields } from './base/health.ts'
@@ -14,7 +15,9 @@ import {
   managedFields,
   Name,
   NameOf,
+  OneOf,
   optionalDuration,
+  OptionalField,
   Port,
   Weight,
 } from './base/parts.ts'
@@ -162,6 +165,17 @@ export const Pool = Type.Object(
     ...poolLimitFields,
     ...poolTlsFields,
     ...ofFeatures('pool'),
+    clear: forTraffic(
+      allTraffic,
+      OptionalField(
+        Type.Array(OneOf(['all', ...webDefaultFields]), {
+          maxItems: 32,
+          description:
+            'A pool that a site names gets the defaults of a site’s `servers` wherever it has the default of this page. The fields in this list keep the default of this page instead; `all` names every field. See docs/listeners/site-entry.md. Left out: none.',
+        }),
+        { level: 12 },
+      ),
+    ),
     alarms: forTraffic(allTraffic, alarmThresholdFields.alarms),
     managedBy: forTraffic(allTraffic, managedFields.managedBy, { carryOver: 'identity' }),
   },

@@ -27,6 +27,7 @@ const {
   xds: _xds,
   managedBy: _managedBy,
   rdpRoutingToken: _token,
+  clear: _clear,
   healthCheck,
   passiveHealth,
   tls,
@@ -45,11 +46,11 @@ const poolSettings = {
   ...withoutDefaults({ ...otherPoolFields, balance, poolRetries }),
   healthCheck: partial(
     healthCheck,
-    'As in a pool, with other defaults: every 5 s, and every second while a server is down, a request for `/` with the site’s first host must get a status below 500 within 5 s. With a `path`, the status must be 200 to 399.',
+    'As in a pool. By default, a request for the front page with the site’s first host must connect within 2 s, and get a status below 500 within 5 s. It is repeated after 2 s, or 1 s while the server is down. With a `path`, the status must be 200 to 399.',
   ),
   passiveHealth: partial(
     passiveHealth,
-    'As in a pool, with other defaults: `failures: 10`, `minimumClients: 3`, `maxEjected: 10` and `maxEjectionTime: 1m`.',
+    'As in a pool. A site’s servers have it by default, with `failures: 10`, `minimumClients: 3`, `maxEjected: 10` and `maxEjectionTime: 1m`.',
   ),
   serverTls: amended(tls, { description: 'TLS to the servers, as `tls` of a pool. Left out: plain HTTP.' }),
   poolMaintenance: maintenance,
@@ -84,7 +85,9 @@ const serverFields = {
       'With `servers`: the name of their pool. Left out: the site’s name, followed by the path, or by `next` for a canary.',
     ),
   ),
-  pool: Type.Optional(NameOf('Instead of `servers`: the name of a shared or discovered pool.')),
+  pool: Type.Optional(
+    NameOf('Instead of `servers`: the name of a shared or discovered pool, which then has the same defaults.'),
+  ),
 }
 
 const without = <Properties extends TProperties, Name extends keyof Properties>(

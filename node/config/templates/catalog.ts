@@ -3,7 +3,7 @@
  * docs/reference/templates.md gives the reasons. Data only.
  */
 import type { HealthCheck, Listener, Pool } from '../schema/document.ts'
-import { webCheckTiming } from '../values/web-check.ts'
+import { webCheckTiming } from '../expansion/web-defaults.ts'
 
 type ListenerSettings = Omit<Partial<Listener>, 'tls'> & { readonly protocol: 'http' | 'tcp' | 'udp' }
 

@@ -24,3 +24,6 @@ export function isOfConnection({ variable }: Variable): boolean {
 export function isOfResponse(variable: RequestVariableName): boolean {
   return variable === 'response' || variable === 'status'
 }
+
+/** The settings of `accessLog: {}`, which is also the log of a site. */
+export const accessLogDefaults = { format: 'json', sample: 100, destination: 'file' } as const

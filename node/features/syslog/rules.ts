@@ -1,6 +1,7 @@
 /** Checks across the fields of `syslog`. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
+import { hasAccessLog } from '../../config/filters/access-log.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
 import type { ExpandedDocument, Problem } from '../../config/schema/document.ts'
@@ -34,7 +35,7 @@ function check({ syslog }: ExpandedDocument, out: ProblemList): void {
 
 function warnings({ syslog, listeners }: ExpandedDocument): Problem[] {
   if (syslog === undefined) return []
-  const hasLines = listeners.some(({ accessLog }) => accessLog !== undefined && accessLog.format !== 'off')
+  const hasLines = listeners.some(hasAccessLog)
   return syslog.collectors.flatMap(({ access = true, audit = true, transport }, index) => [
     ...(access && !hasLines ? [problem(index, 'access', syslogMessages.noAccessLog())] : []),
     ...(audit && transport === 'udp' ? [problem(index, 'transport', syslogMessages.auditByUdp())] : []),

@@ -37,7 +37,7 @@ const Collector = Type.Object(
       Type.Integer({ minimum: 0, maximum: 23, description: 'Facility of RFC 5424. Left out: 16, which is local0.' }),
       { implied: 16 },
     ),
-    access: Sends('the lines of all listeners that have an `accessLog`'),
+    access: Sends('the lines of the access log'),
     audit: Sends('the audit log of the cluster'),
     system: Sends('each node’s own log'),
     systemLevel: OptionalField(

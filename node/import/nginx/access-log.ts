@@ -31,7 +31,8 @@ export function accessLogOf(
 ): Part | undefined {
   const { draft } = context
   const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
-  if (logs.length === 0) return undefined
+  // Sites log by default, so `off` must be written.
+  if (logs.length === 0) return scope.all('access_log').length === 0 ? undefined : { format: 'off' }
   const used = [...new Set(logs.flatMap(({ args }) => formats.get(args[1] ?? '') ?? []))]
   const isCombined = readsOf(used).isSubsetOf(inCombined)
   for (const log of logs)

@@ -14,7 +14,7 @@ export interface Change {
   readonly body: object
 }
 
-async function send(cluster: LoopbackCluster, { method, path, body }: Change): Promise<void> {
+export async function send(cluster: LoopbackCluster, { method, path, body }: Change): Promise<void> {
   await until(`${method} ${path} succeeds`, async () => {
     const { revision } = (await cluster.api(node, 'GET', '/config')).body as ConfigView
     const response = await cluster.api(

@@ -160,8 +160,12 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
   const { context } = options
   const state = () => context.state()
   const partsNow = (): readonly { readonly name: string; readonly managedBy?: string }[] => state().document[kind] ?? []
-  const shownParts = (): readonly { readonly name: string }[] =>
-    kind === 'sites' ? partsNow() : (state().active.expanded[kind] ?? [])
+  const shownParts = (): readonly { readonly name: string }[] => {
+    if (kind === 'sites') return partsNow()
+    const expanded = state().active.expanded[kind] ?? []
+    // Whoever sends a declared pool back must not store the defaults that it has from a site.
+    return kind === 'pools' ? [...partsNow(), ...expanded.slice(partsNow().length)] : expanded
+  }
   const tagged = (reply: FastifyReply) => reply.header('etag', `"${state().revision}"`)
   const missing = (reply: FastifyReply, name: string) =>
     problem(reply, 'not-found', apiMessages.noObject({ kind: noun, name }))

@@ -19,10 +19,12 @@ export function isExpandedPart({ stored, expansion }: Revision, list: string, bo
   if (old === undefined || listAt(stored, [list]).includes(old)) return false
   if (list === 'sites')
     return ![body, ...itemsOf(body['paths'])].some((owner) => routingFieldNames.some((field) => field in owner))
+  // A declared pool is read and replaced as it is stored, without the defaults that it has from a site.
+  if (list === 'pools') return originOf(expansion, old) !== undefined
   const derived = new Set(
     itemsOf(old['routes']).flatMap((route) => (originOf(expansion, route) ? [route['name']] : [])),
   )
-  return list === 'pools' || itemsOf(body['routes']).some(({ name }) => derived.has(name))
+  return itemsOf(body['routes']).some(({ name }) => derived.has(name))
 }
 
 /** The document of `base` with a body that has passed `isExpandedPart`. Otherwise as `readDocument`. */

@@ -24,7 +24,7 @@ export function addLogsCommand(program: Command, context: CommandContext): void 
     .command('logs')
     .description('show the log of the node that the CLI connects to, or search the access logs of all nodes')
     .option('-f, --follow', 'keep printing new lines')
-    .option('--access', 'show the access log of listeners that have it enabled')
+    .option('--access', 'show the access log, which sites write by default')
     .addOption(new Option('--level <level>', 'minimum log level').choices(['debug', 'info', 'warn', 'error']))
     .addOption(
       new Option(

@@ -130,7 +130,9 @@ function requestText(terminal: Terminal, request: LiveRequest): string {
 
 function addLog(requests: Command, context: CommandContext): void {
   withEffectOptions(requests.command('log'))
-    .description('turn on the access log of a listener, in JSON; its sample rate and destination are kept')
+    .description(
+      'turn on the access log of a listener, in JSON; without a declared listener, the change goes to its sites',
+    )
     .argument('<listener>', 'name of the listener')
     .option('--off', 'turn it off')
     .action(async (name: string, { off = false }: { off?: boolean }, command: Command) => {

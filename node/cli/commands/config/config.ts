@@ -15,6 +15,8 @@ import { withoutManaged } from '../../../config/change/managed.ts'
 import { planWords } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
 import { withoutFilledSwitches } from '../../../config/operational/slots.ts'
+import { withFullSettings } from '../../../config/expansion/full-settings.ts'
+import { Revision } from '../../../config/revision/revision.ts'
 import { toFullYaml, toYaml } from '../../../config/yaml/yaml.ts'
 import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
 import type { FileProblem } from '../../core/config-reading.ts'
@@ -116,7 +118,10 @@ function addGetCommand(
     .option('-r, --revision <number>', 'an earlier revision', parseRevision)
     .option('-o, --output <format>', `one of ${formatNames.join(', ')}`, parseFormat, 'yaml')
     .addOption(new Option('--format <format>', 'the same as --output').argParser(parseFormat).conflicts('output'))
-    .option('--full', 'include default values, except those that would end a drain or maintenance')
+    .option(
+      '--full',
+      'include default values, such as the checks, retries and timeouts of sites, except those that would end a drain or maintenance',
+    )
     .option('--linearizable', 'read the latest revision in the cluster; fail if there is no quorum')
     .action(async (options: GetOptions, command: Command) => {
       const format = options.format ?? options.output
@@ -134,10 +139,11 @@ function addGetCommand(
       )
       warn(terminal, view.warnings)
       if (write !== undefined) return terminal.out(`# revision ${view.revision}\n${await write(view.document, api)}`)
-      context.print(command, view, () =>
+      const document = options.full === true ? withFullSettings(new Revision(view.document).expansion) : view.document
+      context.print(command, { ...view, document }, () =>
         format === 'json'
-          ? `${JSON.stringify(withoutFilledSwitches(view.document), null, 2)}\n`
-          : `# revision ${view.revision}\n${options.full === true ? toFullYaml(view.document) : toYaml(view.document, { omitDefaults: true })}`,
+          ? `${JSON.stringify(withoutFilledSwitches(document), null, 2)}\n`
+          : `# revision ${view.revision}\n${options.full === true ? toFullYaml(document) : toYaml(document, { omitDefaults: true })}`,
       )
     })
 }

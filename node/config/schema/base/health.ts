@@ -139,7 +139,10 @@ export const HealthCheck = Type.Object(
       }),
       { appliesTo: httpChecks },
     ),
-    interval: Duration('2s', 'Interval between health checks of a member, with 10% jitter in either direction.'),
+    interval: Duration(
+      '2s',
+      'Interval between health checks of a member, with 10% jitter in either direction. After an http or https check has passed, it counts from the end of that check.',
+    ),
     timeout: Duration('2s', 'Timeout of one health check; a check that exceeds it fails.'),
     rise: Type.Integer({
       minimum: 1,

@@ -1,4 +1,5 @@
 import test from 'ava'
+import { withoutClear } from '../../../config/format/replaced-groups.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { authorize } from '../../../changes/authorization/authorize.ts'
@@ -162,7 +163,7 @@ test('the policy, maintenance and servers of a site that consists of routes chan
 test('removal keeps what others use, and refuses a misspelled part', (t) => {
   const blog = { name: 'blog', hosts: [www], pool: 'old', mirror: { pool: 'shop' } }
   const after = removed(withRoutes([{ ...deny, hosts: [shop, www] }, main, blog]))
-  t.deepEqual(after, withRoutes([{ ...deny, hosts: [www] }, blog]))
+  t.deepEqual(withoutClear(after), withRoutes([{ ...deny, hosts: [www] }, blog]))
   t.throws(() => removed(withRoutes([main]), { keep: 'pool/shpo' }), { message: '/keep site.noPart' })
 })
 
@@ -488,7 +489,7 @@ test('maintenance of a default server reports no shadowed route, which a strict 
 test('a site whose routes have capital letters can be changed and removed', (t) => {
   const before = withRoutes([{ ...main, hosts: ['Shop.A.test'] }, neighbor])
   t.true(settingsIn(switched(before, true)).maintenance.enabled)
-  t.deepEqual(removed(before), withRoutes([neighbor]))
+  t.deepEqual(withoutClear(removed(before)), withRoutes([neighbor]))
 })
 
 test('saving a site unchanged orders no further certificate', (t) => {

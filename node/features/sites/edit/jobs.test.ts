@@ -1,4 +1,5 @@
 import test from 'ava'
+import { withoutClear } from '../../../config/format/replaced-groups.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { compareGuards } from '../../../changes/exposure/compare.ts'
 import { redirectLoops } from '../../../changes/redirect-loops/loops.ts'
@@ -85,7 +86,7 @@ test('an error page gets a type and variables, and keeps them until they are cha
 test('a site that shares its pool gets a copy, and the other site keeps its settings', (t) => {
   const before = on(https([main, { ...other, pool: 'shop' }]))
   const after = edited(before, { sticky: 'cookie', healthPath: '/up' })
-  t.deepEqual(after.pools.slice(0, 2), before.pools)
+  t.deepEqual(withoutClear(after).pools.slice(0, 2), before.pools)
   t.like(settings(after), { pool: 'shop-a-test', sticky: 'cookie', healthPath: '/up' })
   t.like(settings(after, blog), { pool: 'shop', sticky: 'none' })
 })

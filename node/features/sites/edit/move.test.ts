@@ -88,7 +88,10 @@ test('old servers drain for 30 minutes by default, outlast other edits, and retu
   t.deepEqual(membersIn(changed(document, { servers: [3, 4].map(server) }).document), ['1~,2~,3,4'])
   t.deepEqual(membersIn(changed(document, { servers: [server(3)], drain: '0s' }).document), ['3'])
   t.deepEqual(membersIn(changed(document, { servers: [1, 2].map(server) }).document), ['1,2,3~'])
-  t.deepEqual(changed(document, { servers: [1, 2].map(server), drain: '0s' }).document.pools, before.pools)
+  t.deepEqual(
+    changed(document, { servers: [1, 2].map(server), drain: '0s' }).document.pools,
+    converted(before, hosts[0]!, store).pools,
+  )
   t.throws(() => changed(before, { servers: [server(3)], drain: 'soon' }), { message: '/drain site.invalidDrain' })
 })
 
@@ -147,7 +150,7 @@ test('bug: a move keeps every setting of the old pool that does not name its ser
 test("a move does not change another site's pool, and names what that pool lacks", (t) => {
   const before = siteOf([blue, green], [main, { name: 'blog', hosts: ['blog.test'], pool: 'green' }])
   const { document, warnings } = changed(before, { pool: 'green' })
-  t.deepEqual(document.pools, before.pools)
+  t.deepEqual(document.pools, converted(before, hosts[0]!, store).pools)
   t.regex(warnings, /not carried over.*persistence/)
 })
 

@@ -2,7 +2,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { Pool } from '../../../config/schema/document.ts'
 import { isCatchAll, listsAny, poolsOf } from '../../../config/sites/route-hosts.ts'
-import { healthStatuses, webCheckTiming } from '../../../config/values/web-check.ts'
+import { healthStatuses, webCheckTiming } from '../../../config/expansion/web-defaults.ts'
 import { without } from '../../../config/values/fields.ts'
 import { same } from '../../../config/values/same.ts'
 import type { EditBody } from '../api-schemas.ts'

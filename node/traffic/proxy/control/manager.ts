@@ -48,6 +48,7 @@ import { noChallenges, type Challenges } from '../runtime/challenges.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { TableCompiler, type ChangedMember } from '../route/compiler.ts'
+import { anyLogOf } from '../route/filter-plan.ts'
 import { editBatches } from '../route/table-edits.ts'
 import type { RouteTable } from '../route/table.ts'
 import { errorCodes } from '../shared/error-codes.ts'
@@ -478,7 +479,7 @@ class Manager implements Proxy {
     this.#document = document
     if (!isEdit) this.#options.onDocument?.(document)
     this.#configureSessions(isEdit)
-    if (table.listeners.some(({ filters }) => filters.accessLog !== undefined)) this.#accessLog.start()
+    if (table.listeners.some(({ filters }) => anyLogOf(filters) !== undefined)) this.#accessLog.start()
     return { changesListeners, replaced: withdrawn.filter(({ isNew }) => hasNew && !isNew) }
   }
 

@@ -6,8 +6,8 @@ import { noteRequest } from '../telemetry/request-note.ts'
 
 const response = new ResponseView()
 
-export const logRequestFields: FilterFactory = ({ listener }) => {
-  const { fields } = listener.observer
+export const logRequestFields: FilterFactory = ({ listener, route }) => {
+  const { fields } = listener.observer.ofRoute(route)
   if (fields === undefined) return undefined
   return {
     usesVariables: fields.mayReadRequestId,
@@ -19,8 +19,8 @@ export const logRequestFields: FilterFactory = ({ listener }) => {
   }
 }
 
-export const logResponseFields: FilterFactory = ({ listener }) => {
-  if (listener.observer.fields?.readsResponse !== true) return undefined
+export const logResponseFields: FilterFactory = ({ listener, route }) => {
+  if (listener.observer.ofRoute(route).fields?.readsResponse !== true) return undefined
   return {
     onResponseHead: ({ note, client }, head) => note?.fields?.readResponse(response.use(head), client),
     onLocalReply: ({ note, client }, head, _failed, reply) =>

@@ -26,7 +26,7 @@ export const requestId: FilterFactory = (context) => {
   const { runtime, listener } = context
   const { filters: plan } = listener.plan
   if (plan.requestId === undefined && plan.traceShare === undefined) return undefined
-  const { notes } = listener.observer
+  const { notes } = listener.observer.ofRoute(context.route)
   const ids = new RequestIds(plan, runtime.observers.random)
   const onArrival = (exchange: ObservedExchange, head: Head | undefined): void => {
     if (exchange.reroutes > 0) return exchange.variables?.setRequestId(ids.id, ids.recall(head!))

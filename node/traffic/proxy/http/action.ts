@@ -7,6 +7,7 @@ import type { RetriesPlan, RoutePlan } from '../route/plan.ts'
 import { RetryBudget } from '../route/retry-budget.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import { Split } from '../runtime/split.ts'
+import type { Observer } from '../telemetry/observer.ts'
 import { compileFilters, type FilterChain } from './filter-chain.ts'
 import type { FilterContext, ChainEntry } from './filter.ts'
 import type { Policy } from '../route/policy.ts'
@@ -35,6 +36,7 @@ export class Action implements RetryPolicy {
   readonly errorPages: ErrorPages | undefined
   readonly matcher: Matcher
   readonly filters: FilterChain
+  readonly observer: Observer
   readonly listenerSlot: number
   /** The priority of the route's requests in a pool's queue. */
   readonly priority: number | undefined
@@ -72,6 +74,7 @@ export class Action implements RetryPolicy {
     this.policy = policy
     this.errorPages = policy && errorPagesOf(context)
     this.matcher = matcher
+    this.observer = context.listener.observer.ofRoute(route)
     this.listenerSlot = listener.slot
     this.priority = route?.priority
     const applied = appliedFiltersOf(listener, route, policy)

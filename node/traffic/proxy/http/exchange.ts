@@ -297,7 +297,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** @param current `head` after the listener's rules */
   #arrive(route: number, head: Head | undefined, policy?: Policy, current = head): void {
     const action = (this.action = this.#router.actionOf(route, policy))
-    const observer = (this.#observer = this.#listener.observer)
+    const observer = (this.#observer = action.observer)
     this.id++
     this.#open = true
     this.trail.begin(current, this.#listener.revision)
@@ -358,7 +358,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     const { requestMs, maxRequestBodyBytes } = (this.action = this.#router.actionOf(route, policy))
     const filters = chainFor(this.action.filters, head)
     this.route = route
-    this.#observer = this.#listener.observer
+    // The log has what the client asked for, so the first route decides how it is logged.
+    this.#observer = this.#listener.observer.withLog(this.#observer.log)
     this.#deadlineMs = requestMs === 0 ? Infinity : this.#runtime.nowMs + requestMs
     this.trail.begin((this.#retained = head), this.#listener.revision)
     if (this.phase !== Phase.none) this.phase = Phase.connecting

@@ -10,6 +10,7 @@ import type { RateMemory } from '../shared/pooled-rate-table.ts'
 import { limitIdOf } from '../shared/rate-usage.ts'
 import { rateOf, withDebt, type Rate } from '../shared/token-bucket.ts'
 import { entriesWith, perPart } from '../../../config/values/per-part.ts'
+import { accessLogOf } from '../../../config/filters/access-log.ts'
 import { resolveFilter } from '../../../config/filters/resolve.ts'
 
 export interface RateLimitPlan {
@@ -37,6 +38,13 @@ export interface ClientAddressPlan {
 /** The lists that `access` settings name. */
 export type AccessLists = ReadonlyMap<string, AddressSetData>
 
+export interface LogPlan {
+  readonly format: Exclude<AccessLog['format'], 'off'>
+  readonly share: number
+  readonly destination: AccessLog['destination']
+  readonly fields?: AccessLog['fields']
+}
+
 export interface FiltersPlan {
   readonly accessLists?: AccessLists | undefined
   readonly allow: readonly AddressSetData[]
@@ -48,14 +56,10 @@ export interface FiltersPlan {
   readonly clientAddress: ClientAddressPlan | undefined
   /** By route; empty: no route has one. */
   readonly routeRates: readonly (RateLimitPlan | undefined)[]
-  readonly accessLog:
-    | {
-        readonly format: Exclude<AccessLog['format'], 'off'>
-        readonly share: number
-        readonly destination: AccessLog['destination']
-        readonly fields?: AccessLog['fields']
-      }
-    | undefined
+  /** Undefined: the log is off. */
+  readonly accessLog: LogPlan | undefined
+  /** By name: the routes that have a log of their own, or turn it off. */
+  readonly routeLogs?: ReadonlyMap<string, LogPlan | undefined>
   readonly requestId: { readonly header: string; readonly trust: boolean; readonly respond: boolean } | undefined
   /** Share of new traces that are sampled, 0 to 1; undefined: traces are not begun. */
   readonly traceShare: number | undefined
@@ -82,6 +86,9 @@ export function filtersOf(listener: Listener, document: EffectiveDocument, memor
   const lists = (names: readonly string[] | undefined): AddressSetData[] =>
     (names ?? []).map((name) => memory.addressSet(name, prefixesOfList(document, name)))
   const { accessLog, requestId, trace, clientAddress, connectionRateLimit: perSource } = listener
+  const routeLogs = new Map(
+    entriesWith(listener.routes, 'accessLog').map(([, route]) => [route.name, logPlanOf(accessLogOf(listener, route))]),
+  )
   const limited = listener.routes.some((route) => route.rateLimit !== undefined)
   return {
     accessLists: accessListsOf(
@@ -110,15 +117,8 @@ export function filtersOf(listener: Listener, document: EffectiveDocument, memor
     routeRates: limited
       ? listener.routes.map((route) => rateLimitOf(route.rateLimit, bucketsNameOf(listener, route), memory))
       : [],
-    accessLog:
-      accessLog === undefined || accessLog.format === 'off'
-        ? undefined
-        : {
-            format: accessLog.format,
-            share: accessLog.sample / 100,
-            destination: accessLog.destination,
-            fields: accessLog.fields,
-          },
+    accessLog: logPlanOf(accessLog),
+    ...(routeLogs.size > 0 && { routeLogs }),
     requestId:
       requestId === undefined
         ? undefined
@@ -126,6 +126,15 @@ export function filtersOf(listener: Listener, document: EffectiveDocument, memor
     traceShare: trace === undefined ? undefined : trace.sample / 100,
   }
 }
+
+function logPlanOf(log: AccessLog | undefined): LogPlan | undefined {
+  if (log === undefined || log.format === 'off') return undefined
+  return { format: log.format, share: log.sample / 100, destination: log.destination, fields: log.fields }
+}
+
+/** The log of the listener, or else that of any of its routes. */
+export const anyLogOf = ({ accessLog, routeLogs }: FiltersPlan): LogPlan | undefined =>
+  accessLog ?? routeLogs?.values().find((log) => log !== undefined)
 
 /** Undefined: the settings name none. */
 export function accessListsOf(

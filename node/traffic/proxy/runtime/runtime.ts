@@ -319,11 +319,12 @@ export class Runtime {
   }
 
   observerOf(plan: ListenerPlan): Observer {
-    const { fields = [] } = plan.filters.accessLog ?? {}
-    if (fields.length === 0) return new Observer(plan, this.observers)
-    const scope = new RequestScope(plan.normalizePath, this.locator)
-    scope.maps = this.maps
-    return new Observer(plan, this.observers, new LogFields(fields, scope))
+    return Observer.of(plan, this.observers, (log) => {
+      if (!log?.fields?.length) return undefined
+      const scope = new RequestScope(plan.normalizePath, this.locator)
+      scope.maps = this.maps
+      return new LogFields(log.fields, scope)
+    })
   }
 
   admissionOf(plan: ListenerPlan): Admission {

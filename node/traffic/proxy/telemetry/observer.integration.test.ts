@@ -48,6 +48,37 @@ async function exchange(proxy: TestProxy, request: string): Promise<string> {
   return client.text
 }
 
+test('a route turns the log off or on, or adds fields, and the first route of a request decides', async (t) => {
+  const backend = await Backend.answering('hello')
+  t.teardown(() => backend.close())
+  const { proxy, lines } = await started(t)
+  const route = (name: string, settings: object) => ({ name, paths: [`/${name}`], pool: 'web', ...settings })
+  const routes = [
+    route('reset', { accessLog: { format: 'off' }, rewrite: { prefix: '/other', last: true } }),
+    route('old', { rewrite: { prefix: '/health', last: true } }),
+    route('health', { accessLog: { format: 'off' } }),
+    route('api', { accessLog: { fields: [{ name: 'tenant', value: '${header.X-Tenant}' }] } }),
+  ]
+  const visit = async (): Promise<void> => {
+    for (const path of ['/reset/secret', '/health', '/old', '/other', '/api'])
+      await exchange(proxy, `GET ${path} HTTP/1.1\r\nHost: a.example\r\nX-Tenant: acme\r\nConnection: close\r\n\r\n`)
+  }
+  await proxy.apply(proxy.document([backend.port], { listener: { routes } }))
+  await visit()
+  await until('the line of the only route with a log', () => lines().length === 1)
+  await proxy.apply(proxy.document([backend.port], { listener: { routes, accessLog: {} } }))
+  await visit()
+  await until(
+    'the lines with the log of the listener',
+    () => lines().filter(({ route: name }) => name === 'api').length === 2,
+  )
+  const api = ['/api', { tenant: 'acme' }]
+  t.deepEqual(
+    lines().map(({ target, fields }) => [target, fields]),
+    [api, ['/old', undefined], ['/other', undefined], api],
+  )
+})
+
 test('the access log has one line per request, with its outcome', async (t) => {
   const backend = await Backend.answering('hello')
   t.teardown(() => backend.close())

@@ -1,6 +1,6 @@
 /**
  * Records each finished request and session: counts and histograms by listener, route, pool and member, and an
- * access-log line if enabled. There is one object per listener and table.
+ * access-log line if enabled. There is one object per listener and table, and one for each route with a log of its own.
  */
 import {
   AccessLines,
@@ -13,6 +13,7 @@ import { LineRing, type LogRings } from '../../../observe/rings/line-ring.ts'
 import type { Traffic } from '../../../observe/traffic/traffic.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
+import type { LogPlan } from '../route/filter-plan.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { errorCodes, type ErrorCode } from '../shared/error-codes.ts'
 import type { Shared } from '../shared/memory.ts'
@@ -206,7 +207,22 @@ export class ObserverWorker {
   }
 }
 
+/** What the observers of one listener share. */
+interface Listening {
+  readonly plan: ListenerPlan
+  readonly worker: ObserverWorker
+  readonly fieldsOf: (log: LogPlan | undefined) => LogFields | undefined
+  /** Filled as routes are logged. */
+  readonly routeNames: (Uint8Array | undefined)[]
+  readonly routeRows: readonly number[]
+  /** Names of pools and their members, as bytes. */
+  readonly names: WeakMap<object, Uint8Array>
+  readonly byLog: Map<LogPlan | undefined, Observer>
+}
+
 export class Observer {
+  /** Undefined: the log is off. */
+  readonly log: LogPlan | undefined
   /** Whether each request head must be copied into an access-log record (`note`). */
   readonly notes: boolean
   /** Undefined: the access log has no further fields. */
@@ -214,28 +230,55 @@ export class Observer {
   readonly #worker: ObserverWorker
   readonly #plan: ListenerPlan
   readonly #name: Uint8Array
-  /** Filled as routes are logged. */
-  readonly #routeNames: (Uint8Array | undefined)[]
   readonly #row: number
   readonly #routeRows: readonly number[]
-  /** Names of pools and their members, as bytes. */
-  readonly #names = new WeakMap<object, Uint8Array>()
+  readonly #listening: Listening
 
-  constructor(plan: ListenerPlan, worker: ObserverWorker, fields?: LogFields) {
-    this.fields = fields
-    this.#plan = plan
-    this.#worker = worker
-    this.notes = plan.filters.accessLog !== undefined || plan.filters.requestId?.respond === true
-    this.#name = ascii(plan.name)
+  /** The observer with the listener's own log. */
+  static of(plan: ListenerPlan, worker: ObserverWorker, fieldsOf: Listening['fieldsOf']): Observer {
     worker.haproxy.listenerSlots = Math.max(worker.haproxy.listenerSlots, plan.slot + 1)
-    this.#routeNames = plan.routes.map(() => undefined)
+    const routeNames = plan.routes.map(() => undefined)
+    const routeRows = plan.routes.map((route) => worker.traffic.row('routes', route.slot))
+    const listening: Listening = {
+      plan,
+      worker,
+      fieldsOf,
+      routeNames,
+      routeRows,
+      names: new WeakMap(),
+      byLog: new Map(),
+    }
+    return new Observer(listening, plan.filters.accessLog)
+  }
+
+  private constructor(listening: Listening, log: LogPlan | undefined) {
+    const { plan, worker } = listening
+    this.log = log
+    this.notes = log !== undefined || plan.filters.requestId?.respond === true
+    this.fields = listening.fieldsOf(log)
+    this.#worker = worker
+    this.#plan = plan
+    this.#name = ascii(plan.name)
     this.#row = worker.traffic.row('listeners', plan.slot)
-    this.#routeRows = plan.routes.map((route) => worker.traffic.row('routes', route.slot))
+    this.#routeRows = listening.routeRows
+    this.#listening = listening
+    listening.byLog.set(log, this)
+  }
+
+  /** The observer that counts in the same rows, with another log. */
+  withLog(log: LogPlan | undefined): Observer {
+    return this.#listening.byLog.get(log) ?? new Observer(this.#listening, log)
+  }
+
+  /** The observer of a route's requests. @param route undefined: the listener's default */
+  ofRoute(route: { readonly name: string } | undefined): Observer {
+    const { routeLogs } = this.#plan.filters
+    return route !== undefined && routeLogs?.has(route.name) ? this.withLog(routeLogs.get(route.name)) : this
   }
 
   /** Whether this request is among those that are logged. */
   sampled(): boolean {
-    const share = this.#plan.filters.accessLog?.share ?? 0
+    const share = this.log?.share ?? 0
     return share >= 1 || (share > 0 && this.#worker.random.next() < share * 0x1_0000_0000)
   }
 
@@ -279,32 +322,31 @@ export class Observer {
       traffic.grpc.add('listeners', this.#plan.slot, what.grpcStatus)
       if (pool !== undefined) traffic.grpc.add('pools', pool.plan.slot, what.grpcStatus)
     }
-    const { accessLog } = this.#plan.filters
-    if (accessLog === undefined) return
+    const { log } = this
+    if (log === undefined) return
     if (failure < 0 && !(what.note === undefined ? this.sampled() : what.note.sampled)) return
-    this.#log(accessLog, what, code, connection, client, firstByteMs, totalMs, endMs)
+    this.#write(log, what, code, connection, client, firstByteMs, totalMs, endMs)
   }
 
   /** Logs a failure of a connection, without counting a request. */
   logConnection(code: ErrorCode, connection: ConnectionFacts, client: Uint8Array): void {
-    const { accessLog } = this.#plan.filters
-    if (accessLog !== undefined)
-      this.#log(accessLog, new SessionFacts(undefined, this), code, connection, client, -1, 0, performance.now())
+    if (this.log !== undefined)
+      this.#write(this.log, new SessionFacts(undefined, this), code, connection, client, -1, 0, performance.now())
   }
 
   /** Logs a refused TLS handshake, within the limits of `HandshakeLog`. @param nowMs the worker's coarse clock */
   logHandshake(line: RefusedHandshake, nowMs: number): void {
-    if (this.#plan.filters.accessLog !== undefined) this.#worker.handshakes.add(this.#plan.name, this, line, nowMs)
+    if (this.log !== undefined) this.#worker.handshakes.add(this.#plan.name, this, line, nowMs)
   }
 
   writeHandshake(line: RefusedHandshake): void {
-    const { format, destination } = this.#plan.filters.accessLog!
+    const { format, destination } = this.log!
     const atEpochMs = performance.now() + this.#worker.epochMs
     this.#worker.sink(destination).lines.addHandshake(format, atEpochMs, this.#name, line)
   }
 
-  #log(
-    accessLog: NonNullable<ListenerPlan['filters']['accessLog']>,
+  #write(
+    accessLog: LogPlan,
     what: Finished,
     code: ErrorCode | '',
     connection: ConnectionFacts | undefined,
@@ -320,7 +362,7 @@ export class Observer {
     record.listener = this.#name
     record.client = client
     const route = what.route < 0 ? undefined : this.#plan.routes[what.route]
-    record.route = route === undefined ? none : (this.#routeNames[what.route] ??= ascii(route.name))
+    record.route = route === undefined ? none : (this.#listening.routeNames[what.route] ??= ascii(route.name))
     record.pool = this.#nameOf(what.pool?.plan)
     record.member = this.#nameOf(what.member < 0 ? undefined : what.pool?.plan.members[what.member])
     record.note = what.note
@@ -358,8 +400,9 @@ export class Observer {
 
   #nameOf(plan: { readonly name: string } | undefined): Uint8Array {
     if (plan === undefined) return none
-    let name = this.#names.get(plan)
-    if (name === undefined) this.#names.set(plan, (name = ascii(plan.name)))
+    const { names } = this.#listening
+    let name = names.get(plan)
+    if (name === undefined) names.set(plan, (name = ascii(plan.name)))
     return name
   }
 }
