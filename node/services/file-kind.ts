@@ -1,6 +1,6 @@
 /** What a feature implements to have files of its own uploaded. `../features/file-kinds.ts` lists them. */
 import type { Message } from '../../messages/message.ts'
-import type { ExpandedDocument } from '../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedDocument } from '../config/schema/document.ts'
 import type { FileContents, FileDescription } from '../state/files.ts'
 
 export interface FileReference {
@@ -41,4 +41,6 @@ export interface FileKind {
   ): Promise<Buffer | undefined> | undefined
   inspect(bytes: Buffer, fileName: string): Promise<Pick<FileDescription, 'contents' | 'databaseType' | 'builtEpochMs'>>
   references(document: ExpandedDocument): FileReference[]
+  /** Those in the entries of sites. The expansion lacks some, such as those of a site that is redirected for a while. */
+  referencesOfSites?(stored: ConfigurationDocument): FileReference[]
 }

@@ -5,6 +5,7 @@ import { annotationsOf, type AdministratorOnly } from '../../config/schema/base/
 import type { AnyDocument } from '../../config/schema/document.ts'
 import { schemaFields } from '../../config/schema/fields.ts'
 import type { Fields } from '../../config/values/fields.ts'
+import { pathKey, type PathSelector } from '../../config/values/site-path.ts'
 
 type Section = AdministratorOnly & { readonly keys: readonly string[] }
 
@@ -22,7 +23,7 @@ function protectedText(section: Section, value: unknown, depth = 0): string {
   if (key !== '[]') return protectedText(section, (value as Fields)[key], depth + 1)
   const entries = (value as readonly Fields[]).flatMap((entry) => {
     const text = protectedText(section, entry, depth + 1)
-    return text === '[]' ? [] : `${JSON.stringify(entry['name'] ?? entry['path'])}:${text}`
+    return text === '[]' ? [] : `${JSON.stringify(entry['name'] ?? pathKey(entry as Fields & PathSelector))}:${text}`
   })
   return `[${entries.sort().join()}]`
 }

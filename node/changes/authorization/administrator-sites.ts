@@ -2,24 +2,39 @@
 import { hostsMayOverlap } from '../../config/overlap/overlap.ts'
 import type { ExpandedDocument, Listener } from '../../config/schema/document.ts'
 import { sitePartsWith } from '../../config/schema/site-parts.ts'
-import type { SitePolicy } from '../../config/schema/site.ts'
+import type { SitePath, SitePolicy } from '../../config/schema/site.ts'
 import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import { same } from '../../config/values/same.ts'
 import { mapsReadBy, type Reference, type Route, selectionOf } from './route-scope.ts'
 import { retargets } from '../../config/schema/rule-parts.ts'
+import { hasPathConditions, leastSpecificFirst, pathKey } from '../../config/values/site-path.ts'
 
-const exceptedPaths = ({ paths = [] }: SitePolicy, guard: 'scripts' | 'deny'): string[] =>
-  paths
+/** All that decides which requests a path gets, also the credentials that its identity lacks. */
+const selectorOf = ({ path, exact, match }: SitePath, document: ExpandedDocument): string =>
+  JSON.stringify([path, exact, match, match && mapsReadBy(match, document)])
+
+/** The exceptions from a guard. Which paths with conditions one of them lifts depends on their order. */
+function exceptedPaths(site: SitePolicy, guard: 'scripts' | 'deny', document: ExpandedDocument): string[] {
+  const paths = leastSpecificFirst(site.paths)
+  const lifted = (path: SitePath): string[] =>
+    paths.slice(0, paths.indexOf(path)).flatMap((one) => (one[guard] && hasPathConditions(one) ? pathKey(one) : []))
+  return paths
     .filter(({ except }) => except?.includes(guard))
-    .map(({ path }) => path)
+    .map((path) => [selectorOf(path, document), ...(hasPathConditions(path) ? lifted(path) : [])].join(' '))
     .sort()
+}
 
-const scriptScopeOf = (site: SitePolicy): unknown => [site.hosts, site.listeners, exceptedPaths(site, 'scripts')]
+const scriptScopeOf = (site: SitePolicy, document: ExpandedDocument): unknown => [
+  site.hosts,
+  site.listeners,
+  exceptedPaths(site, 'scripts', document),
+  (site.paths ?? []).flatMap((path) => (path.scripts && path.match ? selectorOf(path, document) : [])).sort(),
+]
 
 /** What leads around a site's scripts: TLS passthrough, or a rewrite of a path that has an exception. */
 function detoursOf({ routes, rules = [] }: Listener, site: SitePolicy, document: ExpandedDocument): unknown[] {
-  const hasExceptions = exceptedPaths(site, 'scripts').length > 0
+  const hasExceptions = exceptedPaths(site, 'scripts', document).length > 0
   const rewriting = hasExceptions
     ? [
         ...entriesWith(routes, 'rewrite'),
@@ -42,7 +57,8 @@ export function bypassedSiteScript(before: ExpandedDocument, after: ExpandedDocu
   for (const { site, field: owner } of parts) {
     const field = `${owner}/scripts`
     const former = siteIndexOf(before.sites).byName.get(site.name)
-    if (former === undefined || !same(scriptScopeOf(former), scriptScopeOf(site))) return { name: site.name, field }
+    if (former === undefined || !same(scriptScopeOf(former, before), scriptScopeOf(site, after)))
+      return { name: site.name, field }
     for (const listener of suspects.filter(({ name }) => holdsOn(site, name))) {
       const old = known.get(listener.name)
       const readsAlike = same(old?.clientAddress, listener.clientAddress)
@@ -54,13 +70,13 @@ export function bypassedSiteScript(before: ExpandedDocument, after: ExpandedDocu
 }
 
 /** One value for each host and path that sites refuse on a route, or without `route` on the default pool. */
-export function siteDenials({ sites = [] }: ExpandedDocument, listener: string, route: Route | undefined): string[] {
-  return entriesWith(sites, 'paths').flatMap(([, site]) => {
+export function siteDenials(document: ExpandedDocument, listener: string, route: Route | undefined): string[] {
+  return entriesWith(document.sites ?? [], 'paths').flatMap(([, site]) => {
     const hosts = site.hosts.filter((host) => route === undefined || hostsMayOverlap(route, { hosts: [host] }))
     if (hosts.length === 0 || !holdsOn(site, listener)) return []
-    const exceptions = exceptedPaths(site, 'deny')
-    return site.paths!.flatMap(({ path, deny }) =>
-      deny ? hosts.map((host) => [host, path, ...exceptions].join(' ')) : [],
+    const exceptions = exceptedPaths(site, 'deny', document)
+    return site.paths!.flatMap((path) =>
+      path.deny ? hosts.map((host) => [host, selectorOf(path, document), ...exceptions].join(' ')) : [],
     )
   })
 }

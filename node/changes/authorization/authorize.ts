@@ -24,6 +24,8 @@ export type Denial = Pick<AdministratorOnly, 'forbidden' | 'skipped'>
 /** A denial that gives only its cause, without advice on what to send. */
 export const denialOf = (cause: Message): Denial => ({ forbidden: apiMessages.unchanged({ cause }), skipped: cause })
 const signInSections = administratorSections.filter(({ grantsAccess }) => grantsAccess === true)
+/** A site that is redirected has no routes, but serves its directories again when the redirect ends. */
+const siteFileSections = administratorSections.filter(({ keys }) => keys[0] === 'sites' && keys.includes('static'))
 
 /** Why `principal` may not replace `before` with `after`; undefined if it may. */
 export function authorize(principal: Principal, before: Revision, after: Revision): Denial | undefined {
@@ -63,7 +65,7 @@ function authorizeOperator(active: Revision, draft: Revision): Denial | undefine
   const [before, after] = [active.expanded, draft.expanded]
   // Disabling an object acts like removing it, and a disabled object must be safe to enable, so both forms count.
   const [was, now] = [active.effective, draft.effective]
-  const denial = protectedChange(before, after, draft)
+  const denial = protectedChange(before, after, draft) ?? changedSection(siteFileSections, active.stored, draft.stored)
   return denial ?? (was === before && now === after ? undefined : protectedChange(was, now, draft))
 }
 

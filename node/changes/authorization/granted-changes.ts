@@ -17,6 +17,7 @@ import type { GrantContent, Right } from '../../state/types.ts'
 import { anyHost, hostsOfRoute, type Scope, scopeOf, usageOf } from './grant-scope.ts'
 import { foreignEntrance } from './unknown-hosts.ts'
 import type { Revision } from '../../config/revision/revision.ts'
+import { pathKey } from '../../config/values/site-path.ts'
 
 /** What one difference needs: a right on a pool or on all hosts of a route. Without `right`, no grant allows it. */
 type Need = { readonly path: string } & (
@@ -75,9 +76,7 @@ function retiredServers(before: ConfigurationDocument, after: ConfigurationDocum
 
 function startsMaintenance(site: SitePolicy, before: ConfigurationDocument): boolean {
   const closedPaths = (one: SitePolicy): string[] =>
-    [{ ...one, path: '' }, ...(one.paths ?? [])].flatMap(({ path, maintenance }) =>
-      isEnabled(maintenance) ? path : [],
-    )
+    [{ ...one, path: '' }, ...(one.paths ?? [])].flatMap((part) => (isEnabled(part.maintenance) ? pathKey(part) : []))
   const old = siteIndexOf(before.sites).byName.get(site.name)
   return old !== site && !new Set(closedPaths(site)).isSubsetOf(new Set(old && closedPaths(old)))
 }
@@ -134,6 +133,9 @@ function entryNeeds(path: string, key: string, site: SiteEntry, next: SiteEntry,
   const hosts = namesOf(site)
   const targetNeeds = (inner: string, field: string, old: ServerOwner, changed: ServerOwner): Need[] => {
     const pool = poolNameOf(site, old)
+    const [from, to] = [old, changed].map((owner) => ('canary' in owner ? owner.canary : undefined))
+    if (field === 'canary' && from !== undefined && to !== undefined)
+      return changedKeys(from, to).flatMap((name) => targetNeeds(`${inner}/${name}`, name, from, to))
     if (field === 'percent') return [{ path: inner, right: 'canary', hosts }]
     if (field === 'pools') return routeNeeds(inner, field, old as EntryPath, changed as EntryPath, hosts)
     if (pool === undefined || old.servers === undefined || changed.servers === undefined) return [{ path: inner }]
@@ -143,14 +145,10 @@ function entryNeeds(path: string, key: string, site: SiteEntry, next: SiteEntry,
   if (key === 'maintenance') return [maintenanceNeed(site, active)]
   if (key === 'routes')
     return listNeeds(path, site.routes ?? [], next.routes ?? [], (...change) => routeNeeds(...change, hosts))
-  if (key === 'canary' && site.canary !== undefined && next.canary !== undefined)
-    return changedKeys(site.canary, next.canary).flatMap((field) =>
-      targetNeeds(`${path}/${field}`, field, site.canary!, next.canary!),
-    )
   if (key !== 'paths') return targetNeeds(path, key, site, next)
   const others = listNeeds(path, otherPathSettings(site), otherPathSettings(next), targetNeeds)
   const closedPaths = ({ paths = [] }: SiteEntry): unknown =>
-    paths.flatMap((one) => (one.maintenance === undefined ? [] : [[one.path, one.maintenance]]))
+    paths.flatMap((one) => (one.maintenance === undefined ? [] : [[one.path, one.exact, one.match, one.maintenance]]))
   const isMaintenance = others.length === 0 || !same(closedPaths(site), closedPaths(next))
   return isMaintenance ? [...others, maintenanceNeed(site, active)] : others
 }
@@ -159,8 +157,8 @@ function entryNeeds(path: string, key: string, site: SiteEntry, next: SiteEntry,
 const otherPathSettings = ({ paths = [] }: SiteEntry): (EntryPath & { readonly name: string })[] =>
   paths
     .map((path) => without(path, 'maintenance'))
-    .filter((path) => Object.keys(path).length > 1)
-    .map((path) => ({ ...path, name: path.path }))
+    .filter((path) => Object.keys(without(path, 'path', 'exact', 'match')).length > 0)
+    .map((path) => ({ ...path, name: pathKey(path) }))
 
 const isOnlyMaintenance = (site: SitePolicy): boolean =>
   same(Object.keys(site).sort(), ['hosts', 'maintenance', 'name'])

@@ -106,7 +106,8 @@ function* changeOf(
       sites,
       host === unknownHost && derivedOn(model, listener),
     ]) &&
-    ((view.rules.length === 0 && view.routes.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined)) ||
+    ((view.rules.length === 0 &&
+      view.selectors.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined)) ||
       keeps(({ model }) => model.document.maps))
   const owners = [view.listener, ...view.routes, ...view.sites.flatMap(partsOf)]
   const lists = [...changedLists.intersection(new Set(owners.flatMap(listsOf)))]
@@ -166,6 +167,8 @@ function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<strin
   const sites = yield* changedItems(before.document.sites, after.document.sites)
   if (lists.size > 0)
     sites.push(...(after.document.sites ?? []).filter((site) => partsOf(site).some((part) => usesAny(part, lists))))
+  if (!same(before.document.maps, after.document.maps))
+    sites.push(...(after.document.sites ?? []).filter(({ paths }) => paths?.some(({ match }) => match?.values)))
   const hosts = new Set(sites.flatMap((site) => site.hosts.map((host) => host.toLowerCase())))
   for (const { waf } of sites.flatMap(partsOf)) for (const host of uninspectedHosts(waf?.exclusions)) hosts.add(host)
   const wildcards = new Set([...hosts].filter((host) => host.startsWith('*.')))

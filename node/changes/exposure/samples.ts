@@ -5,6 +5,7 @@ import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
 import { clientsFor, type Client } from './clients.ts'
 import { listedNames } from './model.ts'
+import { pathsAsRules } from './path-samples.ts'
 import { maxProbes, probesFor, type Probe } from './probes.ts'
 import { ruleSamples } from './rule-samples.ts'
 import type { View } from './view.ts'
@@ -18,8 +19,11 @@ interface Samples {
 
 /** The requests that tell all cases of these views apart. Those of the public come first. */
 export function* samplesFor(views: readonly View[], focus?: readonly Route[]): Steps<Samples> {
-  const routes = views.flatMap((view) => view.routes)
-  const ofRules = ruleSamples([...new Set(views.flatMap(({ rules }) => rules))], routes)
+  const routes = views.flatMap((view) => view.selectors)
+  const ofRules = ruleSamples(
+    [...new Set(views.flatMap(({ rules, sites }) => [...rules, ...sites.flatMap(pathsAsRules)]))],
+    routes,
+  )
   const probes = yield* probesFor(
     [...routes, ...ofRules.routes],
     views.flatMap(({ sites }) => sites),

@@ -10,6 +10,7 @@ import { hasPattern } from '../../config/sites/route-paths.ts'
 import { asRoute, conditionsIn, guardingRules } from '../../config/sites/rule-effects.ts'
 import { isEnabled, isRefusingRule } from '../../config/values/guards.ts'
 import { prefixesOf } from './guards.ts'
+import { pathsAsRoutes } from './path-samples.ts'
 import type { View } from './view.ts'
 
 /** Whether the route selects or rewrites requests in a way of which only examples are tried. */
@@ -43,9 +44,9 @@ const coversEveryone = (list: readonly string[] | undefined): boolean =>
   list?.some((prefix) => /\/[01]$/.test(prefix)) === true
 
 /** Whether the client's address decides about requests. A listener's `allow` and `deny` act before any header is read. */
-function checksRequestAddress({ listener, routes, rules, sites, model }: View): boolean {
+function checksRequestAddress({ listener, routes, selectors, rules, sites, model }: View): boolean {
   return (
-    [...routes, ...guardingRules(rules).flatMap(conditionsIn)].some(
+    [...selectors, ...guardingRules(rules).flatMap(conditionsIn)].some(
       ({ match }) => match !== undefined && match.sources.length > 0,
     ) ||
     [listener, ...routes, ...sites.flatMap(partsOf)].some(
@@ -78,6 +79,10 @@ export function uncheckedIn(view: View): Message[] {
     ...routes
       .filter((route) => hidesRequests(route) || model.servers.hidesHosts(route))
       .map(({ name }) => exposureMessages.uncheckedPattern({ name: `${listener.name}/${name}` })),
+    ...sites
+      .flatMap(pathsAsRoutes)
+      .filter(hidesRequests)
+      .map(({ name }) => exposureMessages.uncheckedPattern({ name })),
     ...ownersOfOpaqueRules(view).map((owner) => exposureMessages.uncheckedRules({ name: nameOf(view, owner) })),
     ...sites
       .filter((site) => model.derived.ambiguous.includes(site))

@@ -27,6 +27,7 @@ import type { Client, Prefixes } from './clients.ts'
 import { connectionGuards, originOf, prefixesOf, requestGuards, type Guard } from './guards.ts'
 import { requestText, unnamed, type Probe } from './probes.ts'
 import { compiledSets } from '../../traffic/proxy/guards/address-lists.ts'
+import { pathsAsRoutes } from './path-samples.ts'
 
 interface Indexes {
   readonly document: ExpandedDocument
@@ -175,6 +176,12 @@ export class View {
     return this.#keepsHost ? rulesFor(owner.rules, this.host) : (owner.rules ?? [])
   }
 
+  /** Its routes, and the exact and conditional paths of its sites in the form of routes. */
+  get selectors(): readonly Route[] {
+    const ofPaths = this.sites.flatMap(pathsAsRoutes)
+    return ofPaths.length === 0 ? this.routes : [...this.routes, ...ofPaths]
+  }
+
   /** False: no request meets a guard. */
   get hasGuards(): boolean {
     const { listener, sites, host, model } = this
@@ -191,7 +198,7 @@ export class View {
   /** Equal for the names of one document whose requests all get the same results, such as aliases. */
   get behaviorKey(): string {
     const { listener, routes, host, model } = this
-    const mayReadHost = routes.some(
+    const mayReadHost = this.selectors.some(
       ({ match, rewrite, poolMap }) => (match?.values ?? rewrite ?? poolMap ?? match?.headers[0]) !== undefined,
     )
     if (
@@ -213,7 +220,7 @@ export class View {
     const { listener, routes, sites, model } = this
     return [
       ...[listener, ...routes, ...sites.flatMap(partsOf)].flatMap((owner) => prefixesOf(owner, model.lists)),
-      ...[...routes, ...this.rules.flatMap(conditionsIn)].flatMap(({ match }) =>
+      ...[...this.selectors, ...this.rules.flatMap(conditionsIn)].flatMap(({ match }) =>
         match === undefined ? [] : [match.sources],
       ),
       ...[...(listener.allow ?? []), ...(listener.deny ?? [])].map((name) => model.lists.get(name) ?? []),

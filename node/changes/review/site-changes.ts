@@ -9,6 +9,7 @@ import { layerIdOf } from '../../config/sites/policy.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { same } from '../../config/values/same.ts'
 import { listsOf } from './access-lists.ts'
+import { hasPathConditions, pathKey } from '../../config/values/site-path.ts'
 
 export interface SiteChanges {
   /** The ids of the layers that are added, changed or removed. */
@@ -20,7 +21,8 @@ export interface SiteChanges {
 /** The settings of a site and of each path, by the id of their layer. */
 function settingsById(site: SitePolicy | undefined): Map<string, Pick<SitePolicy, 'access'>> {
   if (site === undefined) return new Map()
-  const { paths = [], ...own } = site
+  const { paths = [], ...settings } = site
+  const own = { ...settings, order: paths.filter(hasPathConditions).map(pathKey) }
   const all = new Map<string, Pick<SitePolicy, 'access'>>([[layerIdOf(site), own]])
   for (const path of paths) all.set(layerIdOf(site, path), path)
   return all

@@ -4,6 +4,7 @@ import type { Message } from '../../../messages/message.ts'
 import type { Layer } from '../../config/sites/policy.ts'
 import { assessments } from '../../features/assessments.ts'
 import type { Doubt } from './model/assessment.ts'
+import { pathKey } from '../../config/values/site-path.ts'
 
 /** The fields that a replay assesses, wherever they are set. */
 export const replayedFields: readonly string[] = [
@@ -13,7 +14,7 @@ export const replayedFields: readonly string[] = [
 ]
 
 export const ownerOfLayer = ({ site: { name }, path }: Layer): Message =>
-  path === undefined ? reviewMessages.site({ name }) : reviewMessages.sitePath({ name, path: path.path })
+  path === undefined ? reviewMessages.site({ name }) : reviewMessages.sitePath({ name, path: pathKey(path) })
 
 /** One for each setting that no replay assesses. */
 export function doubtsOfLayer(layer: Layer): Doubt[] {

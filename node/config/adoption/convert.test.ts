@@ -3,6 +3,7 @@ import test from 'ava'
 import { atOnce } from '../../base/slices/steps.ts'
 import { reachedRoutes, siteNames } from '../sites/reach.ts'
 import { validateInput } from '../typed.ts'
+import { pathKey } from '../values/site-path.ts'
 import { convertSites } from './convert.ts'
 import { expandedOf, revisionOf } from '../testing/revisions.ts'
 
@@ -137,4 +138,34 @@ test('bug: a wildcard converts after a site that stands behind its refusal', (t)
   const { document: next, converted } = convert(convert(document, ['x.w.test']).document)
   t.is(converted.length, 1)
   t.deepEqual(resultsOf(next), resultsOf(document))
+})
+
+test('files, fixed responses, exact paths, conditions and retries become fields of the site and its paths', (t) => {
+  const routes = [
+    { name: 'front', match: { pathsExact: ['/'] }, redirect: { location: '/app/' } },
+    { name: 'ping', paths: ['/ping'], respond: { body: 'ok' } },
+    { name: 'posts', paths: ['/api'], match: { methods: ['POST'] }, pool: 'b' },
+    { name: 'beta', paths: ['/api'], match: { headers: [{ name: 'X-Beta' }] }, pool: 'c', priority: 'low' },
+    { name: 'api', paths: ['/api'], pool: 'a', retries: { attempts: 2 } },
+    { name: 'files', static: { archive: 'www' } },
+  ]
+  const [entry] = convert(withRoutes(routes.map((route) => ({ ...route, hosts: ['a.test'] })))).converted
+  t.like(entry, { static: { archive: 'www' }, routes: undefined })
+  t.deepEqual(entry.paths.map(pathKey), ['/api', '/api methods=POST', '/api headers=X-Beta', '/ping', '/ exact'])
+})
+
+test('routes whose order is not that of paths stay routes, and so does a pattern', (t) => {
+  const routes = [
+    { name: 'php', match: { pathRegex: '\\.php$' }, pool: 'c' },
+    { name: 'posts', match: { methods: ['POST'] }, pool: 'b' },
+    { name: 'api', paths: ['/api'], pool: 'c' },
+    { name: 'rest', pool: 'a' },
+  ]
+  const document = withRoutes(routes.map((route) => ({ ...route, hosts: ['a.test'] })))
+  const result = convert(document)
+  t.deepEqual(
+    result.converted[0].routes.map(({ name }) => name),
+    ['php', 'posts'],
+  )
+  t.deepEqual(reached(result.document, 'a.test'), reached(document, 'a.test'))
 })

@@ -1,13 +1,19 @@
 /** Finds the shortest entry whose expansion has the routes of a site. Pure. */
 import type { Fault, Home } from '../expansion/homes.ts'
-import { followsSite, hasRouting, percentOf, routeNameIn, routesOn } from '../expansion/site-routes.ts'
+import { routeNameIn } from '../expansion/path-routes.ts'
+import { usesField } from '../expansion/route-settings.ts'
+import { routeSettingNames } from '../expansion/shapes.ts'
+import { followsSite, hasRouting, routesOn } from '../expansion/site-routes.ts'
+import { percentOf } from '../expansion/targets.ts'
 import type { Route } from '../schema/document.ts'
 import type { EntryRoute } from '../schema/site-routing.ts'
-import type { EntryPath, SiteEntry } from '../schema/site.ts'
-import { freeName, hasConditions, isCatchAll, isDomainRedirect, poolsOf } from '../sites/route-hosts.ts'
+import type { SiteEntry } from '../schema/site.ts'
+import { freeName, isCatchAll, isDomainRedirect, poolsOf } from '../sites/route-hosts.ts'
 import { sameValue } from '../values/compare.ts'
 import { without } from '../values/fields.ts'
 import { isEnabled } from '../values/guards.ts'
+import { leastSpecificFirst } from '../values/site-path.ts'
+import { picked, selectorOf, sitesWithPath } from './paths.ts'
 import { differingRoute, withoutHosts } from './same-routing.ts'
 import type { Table } from './site-tables.ts'
 
@@ -47,29 +53,23 @@ export function withRouting(base: SiteEntry, tables: readonly Table[], homes: re
   const lacking = (name: string): SiteEntry => ({ ...site!, routes: site!.routes!.filter((one) => one.name !== name) })
   if (routes.length > maxShortenedRoutes) return site
 
-  const byLength = routes.toSorted((a, b) => (a.paths[0]?.length ?? 0) - (b.paths[0]?.length ?? 0))
-  for (const route of byLength.filter((one) => isEnabled(one) && one.description === undefined)) {
-    const { name, rewrite, timeouts, rewriteRedirects, wafExclusions } = route
-    const own = { ...(rewrite && { rewrite }), ...(timeouts && { timeouts }) }
-    if (route.paths.length === 0)
-      shorten(lacking(name), {
-        ...lacking(name),
-        ...own,
-        ...(wafExclusions && { wafExclusions }),
-        ...(rewriteRedirects !== true && { rewriteRedirects: false }),
-      })
-    else if (route.paths.length === 1 && !hasConditions({ ...route, hosts: [] })) {
-      const target = Object.fromEntries(Object.entries(route).filter(([key]) => /^(pools?|split|redirect)$/.test(key)))
-      const variants = [
-        {},
-        { ...(timeouts && { timeouts }) },
-        own,
-        { ...target, ...(rewrite && { rewrite }) },
-        { ...target, ...own },
-      ]
-      shorten(...variants.map((fields) => withPath(lacking(name), { path: route.paths[0]!, ...fields })))
-    }
+  const written = routes.filter((one) => isEnabled(one) && one.description === undefined)
+  const shortenMain = (): void => {
+    for (const route of written.filter((one) => site!.routes!.includes(one) && isCatchAll({ ...one, hosts: [] })))
+      shorten(lacking(route.name), { ...lacking(route.name), ...settingsOf(route) })
   }
+  const home = homes.find(({ httpsPort }) => httpsPort === undefined)
+  shortenMain()
+  // A path goes before the less specific ones, so these come first.
+  const selectors = new Map(
+    written.flatMap((route) => (selectorOf(route) ? [[selectorOf(route)!, route] as const] : [])),
+  )
+  for (const selector of home === undefined ? [] : leastSpecificFirst([...selectors.keys()])) {
+    const route = selectors.get(selector)!
+    shorten(...sitesWithPath(lacking(route.name), selector, route, home!))
+  }
+  // The site's settings would also have held for the routes that are now paths.
+  shortenMain()
   const implied = site.routes!.map((route) => {
     const bare = without(route, 'pool', 'pools', 'split')
     return poolsOf({ ...route, hosts: [] }).length > 0 &&
@@ -85,22 +85,29 @@ export function withRouting(base: SiteEntry, tables: readonly Table[], homes: re
 const targetOf = (route: Partial<Route> | undefined): unknown => [route?.pool, route?.pools, route?.split]
 
 /** The ways to write the target of the main route. */
-function targetsOf({ pool, pools, split }: Partial<Route> = {}): Partial<SiteEntry>[] {
-  if (pools === undefined) return pool === undefined ? [] : [{ pool }]
+function targetsOf(route: Partial<Route> = {}): Partial<SiteEntry>[] {
+  const { pool, pools, split } = route
+  const others = picked(route, ['poolMap', 'respond', 'static'])
+  if (pools === undefined) return [{ ...(pool && { pool }), ...others }, ...(pool ? [{ pool }] : [])]
   const [first, canary] = pools
   const asCanary = pools.length === 2 && {
     pool: first!.pool,
     canary: { pool: canary!.pool, percent: percentOf(pools, canary!.pool) },
   }
-  return [...(asCanary ? [asCanary] : []), { pools }].map((target) => ({ ...target, ...(split && { split }) }))
+  return [...(asCanary ? [asCanary] : []), { pools }].map((target) => ({
+    ...target,
+    ...(split && { split }),
+    ...others,
+  }))
 }
 
-/** A path without settings of its own is added only if the policy has it already. */
-function withPath(site: SiteEntry, path: EntryPath): SiteEntry {
-  const { paths = [] } = site
-  if (Object.keys(path).length === 1) return site
-  const at = paths.findIndex((one) => one.path.replace(/\/$/, '') === path.path.replace(/\/$/, ''))
-  return { ...site, paths: at < 0 ? [...paths, path] : paths.with(at, { ...path, ...paths[at] }) }
+/** The settings with which a site's own route is `route`. */
+function settingsOf(route: EntryRoute): Partial<SiteEntry> {
+  const keepsRedirects = route.rewriteRedirects !== true && usesField({ ...route, hosts: [] }, 'rewriteRedirects')
+  return {
+    ...without(picked(route, routeSettingNames), 'rewriteRedirects'),
+    ...(keepsRedirects && { rewriteRedirects: false }),
+  }
 }
 
 /** One list in which each listener finds its own routes in their order. */

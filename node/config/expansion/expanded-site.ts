@@ -15,6 +15,7 @@ import { homesKey, type Fault, type Home } from './homes.ts'
 import { modelPoolOf, ownPoolsOf, poolNameOf, serverOwnersOf, withoutServers } from './own-pools.ts'
 import type { SiteRoute } from './path-routes.ts'
 import { displacedRoute, positionOf, rankOf, type Block } from './route-positions.ts'
+import { withUsedFields } from './route-settings.ts'
 import { routingFieldNames, shapes } from './shapes.ts'
 import { inboundRedirect, routesOn } from './site-routes.ts'
 import { defaultPorts, type Scheme } from '../values/server-url.ts'
@@ -195,7 +196,9 @@ export class ExpandedSite {
         .filter((one) => isEarly(one, position))
         .map((one) => {
           const guarded =
-            one.route.redirect !== undefined ? one : { ...one, route: withGuardsOf(overtaken(one)!, one.route) }
+            one.route.redirect !== undefined
+              ? one
+              : { ...one, route: withUsedFields(withGuardsOf(overtaken(one)!, one.route)) }
           return {
             position: positionOf(listener, overtaken(one)),
             rank,

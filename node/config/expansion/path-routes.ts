@@ -3,8 +3,10 @@ import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { routeBodyLimitOf } from '../filters/resolve.ts'
 import { concerns, inherit } from '../inheritance/inherit.ts'
 import { shorterPaths } from '../inheritance/levels.ts'
+import { pathsMayOverlap } from '../overlap/overlap.ts'
 import type { Listener, Route } from '../schema/document.ts'
 import type { RewriteResponse } from '../schema/http.ts'
+import { isServing } from '../schema/maintenance.ts'
 import type { EntryPath, SiteEntry } from '../schema/site.ts'
 import { matchesAllPaths, nameLike, poolsOf } from '../sites/route-hosts.ts'
 import { ignoresCase, prefixOf, startsOf, takesAll } from '../sites/route-paths.ts'
@@ -80,6 +82,8 @@ export function withPathRoutes(
           parent === undefined ? covering : covering.slice(0, covering.indexOf(parent) + 1),
         )
     const position = covering[0] === undefined ? drafts.length : drafts.indexOf(covering[0])
+    if (refusesByRule(path) && (added.length === 0 || drafts.slice(0, position).some((one) => takesSome(one, path))))
+      faults.push({ field, message: siteRuleMessages.refusalSkipped() })
     drafts.splice(position, 0, ...added.map((draft) => ({ ...draft, path, field })))
   }
   return drafts.map((draft) => ({ route: finished(site, draft), field: draft.field, before: draft.before }))
@@ -91,6 +95,10 @@ function hides(site: SiteEntry, { route, field }: Draft, path: EntryPath): boole
   const isNamed = path.before?.some((one) => routeNameIn(site.name, one) === route.name)
   return poolsOf(route).length === 0 && route.static === undefined && !isNamed
 }
+
+/** Whether one of the site's `routes` can send requests for a path to servers or files. */
+const takesSome = ({ route, field }: Draft, { path }: EntryPath): boolean =>
+  field.startsWith('/routes/') && isEnabled(route) && isServing(route) && pathsMayOverlap(route, { paths: [path] })
 
 type Addition = Omit<Draft, 'path' | 'field'>
 

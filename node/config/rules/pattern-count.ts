@@ -7,6 +7,7 @@ import type { SitePolicy } from '../schema/site.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { routesToCheck } from './changed-routes.ts'
+import { conditionsOfPath } from '../expansion/path-conditions.ts'
 
 const inPool = perPart(
   ({ healthCheck, additionalChecks = [] }: Pool) => [healthCheck, ...additionalChecks].flatMap(patternsOfCheck).length,
@@ -19,10 +20,11 @@ const inListener = perPart((listener: Listener) =>
   ),
 )
 const inSite = perPart((site: SitePolicy) =>
-  [site, ...(site.paths ?? [])].reduce(
-    (sum, { headers, access }) => sum + patternsOfEdits(headers) + Number(access?.subjectRegex !== undefined),
-    0,
-  ),
+  [site, ...(site.paths ?? [])].reduce((sum, part) => {
+    const match = 'path' in part ? conditionsOfPath(part) : undefined
+    const ofConditions = match === undefined ? 0 : patternsOfRules({ match })
+    return sum + patternsOfEdits(part.headers) + Number(part.access?.subjectRegex !== undefined) + ofConditions
+  }, 0),
 )
 
 /** Counts in new routes with rules, so that `countPatterns` does not block the thread. */

@@ -61,7 +61,7 @@ export function patternsOfRoute(route: Route): number {
 }
 
 /** Those in the rules of a listener or route, and in a route's `match`. */
-export function patternsOfRules(owner: RuleOwner): number {
+export function patternsOfRules(owner: RuleOwner & Pick<Route, 'match'>): number {
   const patterns: (string | undefined)[] = []
   for (const [{ hostRegex, pathRegex, headers, cookies, query, values = [] }] of matchesOf(owner))
     patterns.push(hostRegex, pathRegex, ...[...headers, ...cookies, ...query, ...values].map(({ regex }) => regex))

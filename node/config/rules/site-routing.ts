@@ -121,7 +121,7 @@ function checkCanary(site: SiteEntry, owner: SiteEntry | EntryPath, field: strin
     out.add(`${field}/canary/percent`, siteRuleMessages.percentStep())
 }
 
-/** The kind of route that a target gives. A redirected site keeps the settings of its other target. */
+/** The kind of route that a target gives. For a redirected site, it is that of its other target. */
 function kindOf(target: SiteEntry | EntryPath): string | undefined {
   if (givenIn(target, ['servers', 'pool', 'pools', 'poolMap']).length > 0) return 'pool'
   return givenIn(target, ['static', 'respond', 'redirect'])[0]
@@ -130,21 +130,23 @@ function kindOf(target: SiteEntry | EntryPath): string | undefined {
 /** Refuses a setting that neither the target of its owner uses, nor that of a path which inherits it. */
 function checkRouteSettings(site: SiteEntry, owner: SiteEntry | EntryPath, field: string, out: ProblemList): void {
   const names = givenIn(owner, routeSettingNames)
-  if (names.length === 0) return
+  // A redirected site keeps its settings for later.
+  if (names.length === 0 || (owner === site && site.redirect !== undefined)) return
   const target = targetOwnerOf(site, owner)
   const heirs = (site.paths ?? []).filter((path) => !('path' in owner) || coversUrls(owner, path))
   const kinds = [target, ...heirs].flatMap((one) => kindOf(one) ?? [])
-  // A redirect may be for a while, and the site's own routes or those of its listeners can have any action.
-  const isUnknown =
-    site.routes !== undefined || site.redirect !== undefined || (kindOf(target) ?? 'redirect') === 'redirect'
-  if (target !== owner ? isUnknown : 'hosts' in owner && site.routes !== undefined) kinds.push('pool')
+  // The site's `routes` can have any action.
+  const hasOtherTargets = site.routes !== undefined && (target !== owner || owner === site)
   const levels: object[] = 'path' in owner ? [site, ...shorterPaths(site, owner), owner] : [site]
   if (owner.mirror && inherit<Fields>('mirror', levels.slice(levels.indexOf(target)))?.['pool'] === undefined)
     out.add(`${field}/mirror`, rulesMessages.needsField({ field: 'pool' }))
   for (const name of names) {
     const needsOwn = target === owner && (name === 'rewrite' || name === 'mirror')
     const isUsed = (needsOwn ? [kindOf(owner)] : kinds).some((kind) => routeKindsByField[name]!.includes(kind ?? ''))
-    if (!isUsed && !('hosts' in owner && owner.redirect !== undefined))
+    // Users' files have these two on paths that lie below a redirect, or below no target.
+    const isAccepted =
+      target !== owner && (name === 'rewrite' || name === 'timeouts') && (kindOf(target) ?? 'redirect') === 'redirect'
+    if (!isUsed && !isAccepted && (needsOwn || !hasOtherTargets))
       out.add(`${field}/${name}`, rulesMessages.needsField({ field: 'servers' }))
   }
 }

@@ -10,9 +10,12 @@ import { isBelow, prefixOf, takesAll } from '../../config/sites/route-paths.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { wafMessages } from './messages/en.ts'
 import { resolveFilter } from '../../config/filters/resolve.ts'
+import { coveringPaths } from '../../config/inheritance/levels.ts'
+import type { PathSelector } from '../../config/values/site-path.ts'
 
 /** The largest form or JSON body that passes the WAF at a path of a host. Infinity: it refuses none for its size. */
-function inspectedBytesAt(document: ExpandedDocument, host: string, path: string): number {
+function inspectedBytesAt(document: ExpandedDocument, host: string, selector: PathSelector): number {
+  const path = prefixOf(selector.path)
   const covers = (prefix: string): boolean => isBelow(path, prefixOf(prefix))
   const limits = listenersOf(document, host).flatMap((listener) => {
     const route = reachedRoutes(listener, host).find((one) => takesAll(one, path))
@@ -20,8 +23,9 @@ function inspectedBytesAt(document: ExpandedDocument, host: string, path: string
     const layers = siteIndexOf(document.sites)
       .covering(host, listener.name)
       .flatMap((site) => {
-        const paths = site.paths?.filter((one) => covers(one.path)).sort((a, b) => a.path.length - b.path.length) ?? []
-        const matches = paths.map((one) => ({ path: one, isExact: true }))
+        const matches = [
+          ...new Set([...coveringPaths(site, selector), ...(site.paths ?? []).filter((one) => one === selector)]),
+        ].map((one) => ({ path: one, isExact: true }))
         return layersOf(site, matches, false)
       })
     const waf = resolveFilter('waf', listener, route, layers)[0]?.settings
@@ -43,7 +47,7 @@ export function* unreachableBodyLimits(document: ExpandedDocument): Steps<Hazard
       if (!limit || host === undefined) continue
       yield
       const path = 'path' in part ? prefixOf(part.path) : ''
-      const max = inspectedBytesAt(document, host, path)
+      const max = inspectedBytesAt(document, host, 'path' in part ? part : { path: '/' })
       if (limit <= max) continue
       hazards.push({
         kind: 'limit-unreachable',

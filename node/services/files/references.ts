@@ -11,9 +11,14 @@ import type { Revision } from '../../config/revision/revision.ts'
 export const fileReferencesOf = (document: ExpandedDocument): FileReference[] =>
   Object.values(fileKinds).flatMap((kind) => kind.references(document))
 
-/** With the fields of the stored document. */
-export const fileReferences = (revision: Revision): FileReference[] =>
-  inStored(revision.expansion, fileReferencesOf(revision.expanded))
+/** With the fields of the stored document, each once. */
+export function fileReferences({ stored, expanded, expansion }: Revision): FileReference[] {
+  const all = [
+    ...inStored(expansion, fileReferencesOf(expanded)),
+    ...Object.values(fileKinds).flatMap((kind) => kind.referencesOfSites?.(stored) ?? []),
+  ]
+  return [...new Map(all.map((one) => [`${one.field} ${one.name} ${one.needs}`, one])).values()]
+}
 
 /** The references to files that are missing or have other contents. Of files with the same name, the last counts. */
 export function unknownFiles(revision: Revision, files: readonly FileDescription[]): Problem[] {

@@ -18,6 +18,9 @@ import { withoutMasks } from '../../../changes/masks.ts'
 import { hasMaskedCondition } from '../../../config/schema/credentials.ts'
 import { testableBy, visibleTo } from '../../core/masking.ts'
 import { disk } from '../../../base/disk/disk.ts'
+import { conditionsOfPath } from '../../../config/expansion/path-conditions.ts'
+import { siteIndexOf } from '../../../config/sites/site-index.ts'
+import { withoutPort } from '../../../traffic/proxy/route/request-scope.ts'
 
 const importExplainFilters = disk.lazy(() => import('../../../traffic/proxy/control/explain-filters.ts'))
 
@@ -82,7 +85,9 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const question = { ...sent, source: client, secure, country, asn, alpn, notTls, poolHealth }
       const { explainRequest } = await importExplainFilters()
       const routing = await explainRequest(revision, listener, question, isRefused)
-      const hasMaskedRule = hasMaskedCondition(listener)
+      const sites = siteIndexOf(document.sites).covering(withoutPort(host ?? '').toLowerCase(), listener.name)
+      const conditions = sites.flatMap(({ paths = [] }) => paths.flatMap((path) => conditionsOfPath(path) ?? []))
+      const hasMaskedRule = hasMaskedCondition(listener) || conditions.some((match) => hasMaskedCondition({ match }))
       const maskedRoutes = listener.routes
         .filter((one) => !isDisabled(one) && (hasMaskedRule || hasMaskedCondition(one)))
         .map((one) => one.name)

@@ -11,6 +11,7 @@ import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
 import { basedOn } from '../../core/base-revision.ts'
 import type { ExpandedDocument } from '../../../config/schema/document.ts'
 import { Revision } from '../../../config/revision/revision.ts'
+import { pathKey } from '../../../config/values/site-path.ts'
 
 /** The users of each access list: `LISTENER`, `LISTENER/ROUTE`, `site NAME` or `site NAME PATH`. */
 function usersByList({ listeners, sites = [] }: ExpandedDocument, use: 'allow' | 'deny'): Map<string, Set<string>> {
@@ -26,7 +27,7 @@ function usersByList({ listeners, sites = [] }: ExpandedDocument, use: 'allow' |
   }
   for (const site of sites) {
     add(`site ${site.name}`, site.access?.[key])
-    for (const { path, access } of site.paths ?? []) add(`site ${site.name} ${path}`, access?.[key])
+    for (const path of site.paths ?? []) add(`site ${site.name} ${pathKey(path)}`, path.access?.[key])
   }
   return users
 }

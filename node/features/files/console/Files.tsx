@@ -16,6 +16,7 @@ import { RemoveFile, RollBackFile, UploadFile } from './FileDialogs.tsx'
 import { fileKinds, listOf } from './kinds.ts'
 import { Loaded, placeOf, usePolled, useSize } from '../../../../webui/src/pages/edge/parts.tsx'
 import { policyHref } from '../../../../webui/src/draft/model/sites.ts'
+import { pathKey } from '../../../config/values/site-path.ts'
 
 export function Files() {
   const query = usePolled<FilesView>('/files')
@@ -120,12 +121,13 @@ function Users({ fields }: { readonly fields: readonly string[] }) {
   return fields.map((field) => {
     const [, section, key, part, index] = field.split('/')
     const site = section === 'sites' ? sites[Number(key)] : undefined
+    const path = part === 'paths' ? site?.paths?.[Number(index)] : undefined
     if (site !== undefined)
       return (
         <div key={field}>
           <PageLink href={policyHref(site)} inherit>
             sites/{site.name}
-            {part === 'paths' && site.paths?.[Number(index)]?.path}
+            {path && pathKey(path)}
           </PageLink>
         </div>
       )

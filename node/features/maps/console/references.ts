@@ -1,6 +1,7 @@
 /** The pools that maps name for routes with `poolMap`. */
 import type { Reference } from '../../../../webui/src/features/feature.ts'
 import type { AnyDocument, ConfigurationDocument } from '../../../api/contract/types.ts'
+import { partsOf } from '../../../../webui/src/draft/model/sites.ts'
 
 export type NamedMap = NonNullable<ConfigurationDocument['maps']>[number]
 
@@ -12,7 +13,8 @@ export function poolReferences(document: AnyDocument): Reference[] {
   if (document.maps === undefined) return []
   if (!known.has(document)) {
     const owners = [...document.listeners, ...(document.sites ?? [])]
-    const used = new Set(owners.flatMap(({ routes = [] }) => routes.map(({ poolMap }) => poolMap)))
+    const users = [...owners.flatMap(({ routes = [] }) => routes), ...(document.sites ?? []).flatMap(partsOf)]
+    const used = new Set(users.map(({ poolMap }) => poolMap))
     known.set(
       document,
       document.maps.flatMap((map, at) => (used.has(map.name) ? referencesOf(map, at) : [])),

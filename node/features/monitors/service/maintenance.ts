@@ -5,6 +5,7 @@ import { maintenanceIn } from '../../../observe/usage/maintenance.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { SiteMatcher } from '../../../traffic/proxy/route/site-matcher.ts'
 import type { Monitor } from '../schema.ts'
+import { hasPathConditions } from '../../../config/values/site-path.ts'
 
 export function targetsMaintenance(document: ExpandedDocument, { url: text, listener = '' }: Monitor): boolean {
   const url = URL.parse(text)
@@ -13,5 +14,6 @@ export function targetsMaintenance(document: ExpandedDocument, { url: text, list
   // Without a listener, only the sites that hold on all listeners match.
   const matcher = new SiteMatcher({ name: listener, routes: [], normalizePath: 'match' }, siteIndexOf(document.sites))
   const policy = matcher.policyAt(url.hostname, undefined, ascii(url.pathname), 0, url.pathname.length)
-  return typeof policy === 'object' && policy.layers.some(({ settings }) => settings.maintenance !== undefined)
+  const layers = typeof policy === 'object' ? policy.layers : []
+  return layers.some(({ settings, path }) => settings.maintenance !== undefined && !hasPathConditions(path ?? {}))
 }

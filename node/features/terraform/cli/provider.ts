@@ -20,6 +20,7 @@ import {
 import { Refused, type State } from './resource.ts'
 import { providerSchema, resourceSchemas } from './schemas.ts'
 import { Writer } from './writer.ts'
+import { migrateInput } from '../../../config/format/migrate.ts'
 
 const schemaOf = ({ type }: Call): SchemaNode => resourceSchemas.get(type)!
 
@@ -58,7 +59,9 @@ export function providerMethods(env: NodeJS.ProcessEnv): Methods {
       return {}
     },
     UpgradeResourceState(call) {
-      const values = fromTerraform(schemaOf(call), JSON.parse(call.stored.json)) as Fields | null
+      const stored = fromTerraform(schemaOf(call), JSON.parse(call.stored.json)) as Fields | null
+      // The state of 0.8.0 has a number in the `retries` of a site.
+      const values = call.type === 'haechi_site' ? (migrateInput({ sites: [stored] })['sites'] as Fields[])[0]! : stored
       if (values !== null) types.get(call.type)?.noteStored(values)
       return { state: encodeValue(schemaOf(call), values) }
     },

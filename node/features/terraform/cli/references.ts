@@ -29,7 +29,7 @@ const fieldsByList = {
     ...['listeners', policy].flatMap((owner) =>
       ['allow', 'deny', 'clientAddress.trustedLists'].map((field) => `${owner}.${field}`),
     ),
-    ...['listeners', 'listeners.routes', 'sites', 'sites.paths'].flatMap((owner) => [
+    ...['listeners', 'listeners.routes'].flatMap((owner) => [
       `${owner}.access.allowLists`,
       `${owner}.access.denyLists`,
     ]),
@@ -39,18 +39,20 @@ const fieldsByList = {
 
 const siteFieldsByList = {
   vips: ['sites.listen.vip'],
-  pools: [
-    ...['sites', 'sites.paths'].flatMap((owner) => ['pool', 'pools.pool', 'trackPool'].map((one) => `${owner}.${one}`)),
-    'sites.canary.pool',
-  ],
+  pools: ['sites', 'sites.paths'].flatMap((owner) => [`${owner}.trackPool`, `${owner}.canary.pool`]),
   listeners: ['sites.listen.listener', 'sites.defaultOn', 'sites.routes.listeners'],
 }
 
-/** The list whose objects a field names, by the field's path without indexes. The routes of sites are like the others. */
+/** The list whose objects a field names, by the field's path without indexes. Sites, their paths and their routes are like other routes. */
 export const referenceFields: ReadonlyMap<string, string> = new Map(
   [...Object.entries(fieldsByList), ...Object.entries(siteFieldsByList)].flatMap(([list, fields]) =>
     fields
-      .flatMap((field) => [field, field.replace(/^listeners\.routes\./, 'sites.routes.')])
+      .flatMap((field) => [
+        field,
+        ...['sites', 'sites.paths', 'sites.routes'].map((owner) => field.replace(/^listeners\.routes\./, `${owner}.`)),
+      ])
+      // A site itself has no conditions.
+      .filter((field) => !field.startsWith('sites.match.'))
       .map((field) => [field, list] as const),
   ),
 )
@@ -59,7 +61,7 @@ const mapVariable = /(?<=\$\{map\.)[\w-]+(?=\})/g
 
 const isPoolMap = (document: Fields, name: unknown): boolean =>
   [...listOf(document, 'listeners'), ...listOf(document, 'sites')].some((one) =>
-    listOf(one, 'routes').some((route) => route['poolMap'] === name),
+    [one, ...listOf(one, 'routes'), ...listOf(one, 'paths')].some((user) => user['poolMap'] === name),
   )
 
 function rewriter(document: Fields, visit: Visitor): (value: unknown, field: string, user: string) => unknown {

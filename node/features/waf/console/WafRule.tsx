@@ -12,6 +12,7 @@ import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { placeOf } from '../../../../webui/src/pages/edge/parts.tsx'
 import { inherit } from '../../../config/inheritance/inherit.ts'
+import { coveringPaths } from '../../../config/inheritance/levels.ts'
 
 type Waf = ConfigurationDocument['listeners'][number]['waf']
 type WafEvent = WafEventsView['events'][number]
@@ -46,7 +47,7 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   const own = event.route === '' ? listener?.defaultPoolWafExclusions : route?.wafExclusions
   const site = current?.document.sites?.find(({ name }) => name === event.site)
   // The exclusions of a path hold only below it.
-  const paths = site?.paths?.filter((one) => `${event.path}/`.startsWith(one.path.replace(/\/?$/, '/'))) ?? []
+  const paths = coveringPaths({ paths: site?.paths ?? [] }, { path: event.path, exact: true })
   const settings = site === undefined ? [waf] : [site, route, ...paths].map((one) => one?.waf)
   const inherited = inherit<Waf>('waf', [listener, site, route, ...paths])
   const stored = [...(inherited?.exclusions ?? []), ...(own ?? [])]

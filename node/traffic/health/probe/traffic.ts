@@ -12,6 +12,7 @@ import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { sameValue } from '../../../config/values/compare.ts'
 import { filledTemplate, rewrittenHost } from '../../../config/values/predicted-request.ts'
 import { sourceMark } from './request.ts'
+import { coveringPaths } from '../../../config/inheritance/levels.ts'
 
 export interface Traffic {
   /** The Host that members get. Only if it is their TLS server name, and the routes name one. */
@@ -98,11 +99,8 @@ function forwardingHeadersOf(
   if (scheme !== undefined) headers.set('x-forwarded-proto', ['X-Forwarded-Proto', scheme])
 
   const covering = host === undefined ? [] : siteIndexOf(sites).covering(host.toLowerCase(), listener.name)
-  const prefix = `${route?.paths[0] ?? ''}/`
-  const paths = covering
-    .flatMap((site) => site.paths ?? [])
-    .filter(({ path }) => prefix.startsWith(path.replace(/\/?$/, '/')))
-  for (const owner of [listener, ...covering, route, ...paths.toSorted((a, b) => a.path.length - b.path.length)]) {
+  const paths = coveringPaths({ paths: covering.flatMap((site) => site.paths ?? []) }, { path: route?.paths[0] ?? '/' })
+  for (const owner of [listener, ...covering, route, ...paths]) {
     for (const name of owner?.headers?.removeRequest ?? []) headers.delete(name.toLowerCase())
     for (const { name, value, variables, secret } of owner?.headers?.setRequest ?? []) {
       if (!forwardingName.test(name)) continue

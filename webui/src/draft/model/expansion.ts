@@ -34,7 +34,7 @@ export function shownPointer(stored: ConfigurationDocument, pointer: string): st
   const route = stored.listeners[Number(at)]?.routes[Number(routeAt)]
   if (route !== undefined) return `/listeners/${at}/routes/${listeners[Number(at)]!.routes.indexOf(route)}${inRoute}`
   const [, site, owner = '', field, rest = ''] =
-    /^\/sites\/(\d+)(\/paths\/\d+|\/canary|\/routes\/\d+)?\/(\w+)(.*)$/.exec(pointer) ?? []
+    /^\/sites\/(\d+)(\/paths\/\d+(?:\/canary)?|\/canary|\/routes\/\d+)?\/(\w+)(.*)$/.exec(pointer) ?? []
   if (site === undefined) return pointer
   const isOfOwner = (object: object): boolean => {
     const origin = originOf(expansion, object)

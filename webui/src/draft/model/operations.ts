@@ -13,7 +13,7 @@ import type {
 } from '../../../../node/api/contract/types.ts'
 import { withDefaults } from './metadata.ts'
 import { renameInFeatures } from './references.ts'
-import { changeSiteParts, changeSites, type SitePolicy } from './sites.ts'
+import { changeSiteParts, changeSites, type SitePart, type SitePolicy } from './sites.ts'
 import { poolNameOf, usualPoolName, type ServerOwner } from '../../../../node/config/expansion/own-pools.ts'
 import { testedPools, withTestedPool } from './rules.ts'
 import { mapPlaces, ownAddressesOf, vipNamesOf } from '../../../../node/config/values/listener-address.ts'
@@ -117,12 +117,11 @@ function withOwnPoolRenamed(site: SitePolicy, name: string, next: string): SiteP
     owner.servers === undefined || poolNameOf(site, owner) !== name
       ? owner
       : withOptional(owner, 'poolName', next === usualPoolName(site, owner) ? undefined : next)
-  const { paths, canary } = site
-  return {
-    ...renamed(site),
-    ...(paths && { paths: paths.map(renamed) }),
-    ...(canary && { canary: renamed(withPoolRenamed(canary, name, next)) }),
-  }
+  const withCanary = <Owner extends SitePart>(owner: Owner): Owner => ({
+    ...renamed(owner),
+    ...(owner.canary && { canary: withPoolRenamed(renamed(owner.canary), name, next) }),
+  })
+  return { ...withCanary(site), ...(site.paths && { paths: site.paths.map(withCanary) }) }
 }
 
 /** Renames a pool together with everything that names it. Like the other renames, it changes the stored document. */

@@ -2,6 +2,7 @@
 import { features } from '../../features/installed.ts'
 import { policyHref } from './sites.ts'
 import type { AnyDocument } from '../../../../node/api/contract/types.ts'
+import { pathKey } from '../../../../node/config/values/site-path.ts'
 
 export interface Place {
   /** The path, with names in place of indexes: `pools/web/members/b/port`. */
@@ -36,7 +37,8 @@ export function placeOf(pointer: string, document: AnyDocument | undefined): Pla
   const [part = '', name] = names
   const site = part === 'sites' ? document?.sites?.[Number(keys[1])] : undefined
   if (site !== undefined) {
-    const path = keys[2] === 'paths' ? site.paths?.[Number(keys[3])]?.path.slice(1) : undefined
+    const entry = keys[2] === 'paths' ? site.paths?.[Number(keys[3])] : undefined
+    const path = entry && pathKey(entry).slice(1)
     return { label: (path ? names.with(3, path) : names).join('/'), href: policyHref(site) }
   }
   // The thresholds of pools and listeners are edited on the Alarms page too.

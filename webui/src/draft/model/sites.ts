@@ -1,5 +1,6 @@
 /** The entries of `sites`, for the pages whose objects they refer to. Pure. */
 import type { AnyDocument, ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import { pathKey } from '../../../../node/config/values/site-path.ts'
 
 export type SitePolicy = NonNullable<ConfigurationDocument['sites']>[number]
 export type SitePath = NonNullable<SitePolicy['paths']>[number]
@@ -19,7 +20,7 @@ export const siteUsers = ({ sites = [] }: AnyDocument, uses: (part: SitePart) =>
   sites.flatMap((site) =>
     partsOf(site)
       .filter(uses)
-      .map((part) => `sites/${site.name}${'path' in part ? part.path : ''}`),
+      .map((part) => `sites/${site.name}${'path' in part ? pathKey(part) : ''}`),
   )
 
 type SiteRoute = NonNullable<SitePolicy['routes']>[number]

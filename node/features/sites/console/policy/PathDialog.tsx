@@ -23,11 +23,14 @@ import {
   keyOf,
   outerPathOf,
   type PathValues,
-  targetKinds,
+  selectorOf,
   valuesOf,
 } from './path-form.ts'
+import { targetKinds } from './path-target.ts'
 import { PathFilters } from './PathFilters.tsx'
 import { EntryDialog } from './PolicyDialog.tsx'
+import { without } from '../../../../config/values/fields.ts'
+import { conditionTexts, pathKey } from '../../../../config/values/site-path.ts'
 
 export interface PathsProps {
   readonly site: SitePolicy
@@ -39,7 +42,7 @@ export interface PathsProps {
   readonly scope: ReactNode
 }
 
-type TextName = 'path' | 'target' | 'prefix' | 'allow' | 'deny' | 'limit' | 'timeout'
+type TextName = 'path' | 'methods' | 'target' | 'body' | 'prefix' | 'allow' | 'deny' | 'limit' | 'timeout'
 
 interface Form {
   readonly values: PathValues
@@ -56,7 +59,24 @@ interface Form {
 const maxListsOffered = 8
 /** An error waits for a pause in typing. */
 const pauseMs = 700
-const examples = { servers: '10.0.0.31:8080', redirect: '/new', status: '403' } as const
+const examples = {
+  servers: '10.0.0.31:8080',
+  redirect: '/new',
+  files: 'www',
+  respond: '200',
+  map: 'tenants',
+  status: '403',
+} as const
+
+/** An exact path keeps its final slash. Only an exact path, or one with conditions, can be the root. */
+function typedPath({ path, exact, methods }: PathValues): string | undefined {
+  const prefix = path.trim() === '' ? undefined : prefixOf(path)
+  if (prefix === undefined || (!exact && methods.trim() === '')) return prefix
+  return exact && path.trim().endsWith('/') ? `${prefix}/` : prefix || '/'
+}
+
+/** Those that the editor has no field for. */
+const otherConditions = (row: SitePath): string[] => conditionTexts(row).filter((text) => !text.startsWith('methods='))
 
 /** Without `row`, it adds a path. */
 export function PathDialog(props: PathsProps & { readonly row?: SitePath | undefined; readonly close: () => void }) {
@@ -74,14 +94,18 @@ export function PathDialog(props: PathsProps & { readonly row?: SitePath | undef
   const [values, setValues] = useState(old)
   const [edited, setEdited] = useState(row)
   const [paused] = useDebouncedValue(values, pauseMs)
-  const path = isNew ? prefixOf(values.path) : row.path
-  const part = useMemo(() => ({ ...edited, path: path ?? '' }), [edited, path])
+  const path = isNew ? typedPath(values) : row.path
+  const part = useMemo(
+    () => (isNew ? { ...edited, ...selectorOf(path ?? '', values) } : edited),
+    [isNew, edited, path, values],
+  )
   const lists = namesOf(current?.document.accessLists ?? [])
   const faultOf = (name: TextName): string | undefined => {
     const text = values[name].trim()
     if (text === '' || values[name] === old[name]) return undefined
     if (name === 'path' && !path) return t('badPath')
-    if (name === 'path' && site.paths?.some((one) => keyOf(one.path) === keyOf(path!))) return t('pathExists')
+    if (name === 'path' && site.paths?.some((one) => keyOf(one) === keyOf(part))) return t('pathExists')
+    if (name === 'methods' && !/^[a-z\s,]+$/i.test(text)) return t('badMethods')
     if (name === 'limit' && forwards(values) && bytesOf(text) === undefined) return t('badLimit')
     if (name === 'timeout' && forwards(values) && durationOf(text) === undefined) return t('badTimeout')
     const isClients = name === 'allow' || name === 'deny'
@@ -91,7 +115,7 @@ export function PathDialog(props: PathsProps & { readonly row?: SitePath | undef
   const isComplete =
     (isWhole || Boolean(path)) &&
     (values.kind === 'inherited' || values.target.trim() !== '') &&
-    (['path', 'allow', 'deny', 'limit', 'timeout'] as const).every((name) => faultOf(name) === undefined)
+    (['path', 'methods', 'allow', 'deny', 'limit', 'timeout'] as const).every((name) => faultOf(name) === undefined)
   const { entry, targets } = useMemo(
     () => changeOf({ site, part, old, values, hasTargets }),
     [site, part, old, values, hasTargets],
@@ -109,14 +133,20 @@ export function PathDialog(props: PathsProps & { readonly row?: SitePath | undef
       'data-testid': `path-${name}`,
     }),
   }
-  const title = isNew ? t('addPath') : isWhole ? t('restrict') : t('editPath', { path: row.path })
+  const title = isNew ? t('addPath') : isWhole ? t('restrict') : t('editPath', { path: pathKey(row) })
   const at = isNew ? (site.paths?.length ?? 0) : site.paths?.indexOf(row)
   return (
     <EntryDialog {...{ title, entry, targets, hosts, scope, close, isComplete }} name={site.name} isWide>
       {(pointer) => (
         <Stack gap="sm">
           {!isWhole && (
-            <TargetFields {...form} isNew={isNew} hasTargets={hasTargets} outer={outerPathOf(site, part.path)} />
+            <TargetFields
+              {...form}
+              isNew={isNew}
+              hasTargets={hasTargets}
+              outer={outerPathOf(site, part)}
+              conditions={otherConditions(row)}
+            />
           )}
           {!isWhole && forwards(values) && (
             <FieldGrid columns={2}>
@@ -136,7 +166,7 @@ export function PathDialog(props: PathsProps & { readonly row?: SitePath | undef
               around={around}
               pointer={`${pointer}/paths/${at}`}
               value={part}
-              onChange={(_field, next) => setEdited(next)}
+              onChange={(_field, next) => setEdited(isNew ? without(next, 'exact', 'match') : next)}
               hasOwnLimit={old.limit + values.limit !== ''}
             />
           )}
@@ -148,9 +178,14 @@ export function PathDialog(props: PathsProps & { readonly row?: SitePath | undef
 
 /** `outer`: the longest path above that has a target of its own. */
 function TargetFields(
-  props: Form & { readonly isNew: boolean; readonly hasTargets: boolean; readonly outer: string | undefined },
+  props: Form & {
+    readonly isNew: boolean
+    readonly hasTargets: boolean
+    readonly outer: string | undefined
+    readonly conditions: readonly string[]
+  },
 ) {
-  const { values, set, bind, isNew, hasTargets, outer } = props
+  const { values, set, bind, isNew, hasTargets, outer, conditions } = props
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const { current, mayEdit } = useEditing()
   const longChoices = useLongChoices()
@@ -173,20 +208,33 @@ function TargetFields(
         mono
         {...bind('path')}
         label={t('path')}
-        description={t('pathHint')}
+        description={t(values.exact ? 'exactHint' : 'pathHint')}
         placeholder="/api"
         {...(isNew ? { 'data-autofocus': true } : { disabled: true })}
       />
+      <LiteralInput mono {...bind('methods')} label={t('methods')} description={t('methodsHint')} disabled={!isNew} />
+      <Checkbox
+        label={t('exact')}
+        description={t('exactHint')}
+        checked={values.exact}
+        disabled={!mayEdit || !isNew}
+        onChange={(event) => set({ exact: event.currentTarget.checked })}
+        data-testid="path-exact"
+      />
+      <div>{conditions.length > 0 && <Hint>{t('otherConditions', { conditions: conditions.join(' ') })}</Hint>}</div>
       <NativeSelect
         label={t('target')}
         description={t('targetHint')}
         value={kind}
         disabled={!mayEdit}
         data={targetKinds
-          .filter((one) => hasTargets || one === 'inherited' || one === 'status')
+          .filter((one) => (hasTargets && (one !== 'map' || kind === one)) || one === 'inherited' || one === 'status')
           .map((value) => ({ value, label: labelOf(value) }))}
         onChange={({ currentTarget: { value } }) =>
-          set({ kind: value as PathValues['kind'], target: value === 'status' ? examples.status : '' })
+          set({
+            kind: value as PathValues['kind'],
+            target: value === 'status' || value === 'respond' ? examples[value] : '',
+          })
         }
         data-testid="path-kind"
       />
@@ -210,9 +258,10 @@ function TargetFields(
           placeholder={examples[kind]}
         />
       )}
-      {(kind === 'pool' || kind === 'servers') && (
+      {(kind === 'pool' || kind === 'servers' || kind === 'files') && (
         <LiteralInput mono {...bind('prefix')} label={t('prefix')} description={t('prefixHint')} />
       )}
+      {kind === 'respond' && <LiteralInput {...bind('body')} label={t('body')} description={t('bodyHint')} />}
       {kind === 'redirect' && (
         <Stack gap="xs">
           {option('permanent')}

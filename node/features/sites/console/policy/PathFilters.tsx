@@ -11,6 +11,7 @@ import type { Edited } from '../../../../../webui/src/features/feature.ts'
 import { shorterPaths } from '../../../../config/inheritance/levels.ts'
 import { guardNames, type Surroundings } from './filters.ts'
 import { PartSettings, useSettingTitles } from './PartSettings.tsx'
+import { coversUrls, isPlainPath, pathKey } from '../../../../config/values/site-path.ts'
 
 interface Props extends Edited<SitePath> {
   readonly site: SitePolicy
@@ -44,7 +45,9 @@ export function PathFilters({ site, around, hasOwnLimit, ...edited }: Props) {
   const { pointer, value: path } = edited
   const except = bindEdited(edited).list('except')
   const above = partsOf(site).filter(
-    (part) => !('path' in part) || (part.path !== path.path && path.path.startsWith(part.path.replace(/\/?$/, '/'))),
+    (part) =>
+      !('path' in part) ||
+      (pathKey(part) !== pathKey(path) && coversUrls(part, path) && !(isPlainPath(path) && coversUrls(path, part))),
   )
   const liftable = guardNames.filter(
     (name) =>

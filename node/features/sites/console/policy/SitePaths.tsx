@@ -15,6 +15,7 @@ import { PathDialog, type PathsProps } from './PathDialog.tsx'
 import { usePathTexts } from './PathFilters.tsx'
 import { EntryDialog } from './PolicyDialog.tsx'
 import { Sources } from './Sources.tsx'
+import { conditionTexts, hasPathConditions, pathKey } from '../../../../config/values/site-path.ts'
 
 const maxClientsShown = 6
 
@@ -41,22 +42,34 @@ export function SitePaths(props: PathsProps) {
   const [edited, setEdited] = useState<{ readonly row?: SitePath }>()
   const [removal, setRemoval] = useState<ReturnType<typeof removalOf> & { readonly title: string }>()
   const rows: SitePath[] = [{ ...site, path: '' }, ...(site.paths ?? [])]
-  const nameOf = ({ path }: SitePath): string => path || t('wholeSite')
+  const nameOf = (row: SitePath): string => pathKey(row) || t('wholeSite')
+  const pathOf = (row: SitePath): ReactNode => (
+    <>
+      <strong className={row.path && 'h-mono h-site-url'}>{row.path || t('wholeSite')}</strong>
+      {row.exact === true && <Hint>{t('exact')}</Hint>}
+      {hasPathConditions(row) && <Hint>{t('conditions', { conditions: conditionTexts(row).join(' ') })}</Hint>}
+    </>
+  )
   const targetOf = (row: SitePath): ReactNode => {
     const { kind, target, prefix } = valuesOf(row)
     if (kind === 'status') return t('refused', { status: target })
     if (kind === 'redirect') return t('redirected', { target, status: row.redirect!.status })
+    if (kind === 'respond' || kind === 'files' || kind === 'map') return t(`shown.${kind}`, { target })
     if (row.path === '')
       return poolLinks(
         settings?.shares.length ? settings.shares.map(({ pool }) => pool) : [settings?.pool ?? []].flat(),
       )
-    const outer = outerPathOf(site, row.path)
+    const outer = outerPathOf(site, row)
     return (
       <>
         {kind === 'inherited' ? (
           <span className="h-dim">{outer ? t('sameAs', { path: outer }) : t('kinds.inherited')}</span>
         ) : (
           poolLinks(kind === 'servers' ? [poolNameOf(site, row)!] : target.split(' '))
+        )}
+        {row.static && <Hint>{t('shown.files', { target: row.static.archive ?? row.static.directory ?? '' })}</Hint>}
+        {row.canary && (
+          <Hint>{t('shown.canary', { percent: row.canary.percent, target: poolNameOf(site, row.canary) ?? '' })}</Hint>
         )}
         {prefix !== '' && <Hint>{`${t('prefix')}: ${prefix}`}</Hint>}
       </>
@@ -79,7 +92,7 @@ export function SitePaths(props: PathsProps) {
     )
   }
   const actionsOf = (row: SitePath) => {
-    const title = t('removePath', { path: row.path })
+    const title = t('removePath', { path: pathKey(row) })
     const label = t(row.path === '' ? 'restrict' : 'edit')
     return (
       <Group gap="xs" justify="flex-end" wrap="nowrap">
@@ -96,7 +109,7 @@ export function SitePaths(props: PathsProps) {
     )
   }
   const columns: Column<SitePath>[] = [
-    { title: t('path'), cell: (row) => <strong className={row.path && 'h-mono h-site-url'}>{nameOf(row)}</strong> },
+    { title: t('path'), cell: pathOf },
     { title: t('target'), cell: (row) => <div className="h-site-url">{targetOf(row)}</div> },
     { title: t('clients'), cell: (row) => <div className="h-site-url">{accessOf(row)}</div> },
     { title: t('limit'), cell: (row) => valuesOf(row).limit || '–' },
@@ -110,14 +123,7 @@ export function SitePaths(props: PathsProps) {
   )
   return (
     <Panel title={t('access')} note={t('accessNote')} actions={add} flush testId="site-access">
-      <DataTable
-        stacked
-        caption={t('access')}
-        columns={columns}
-        rows={rows}
-        rowKey={({ path }) => path}
-        testId="site-paths"
-      />
+      <DataTable stacked caption={t('access')} columns={columns} rows={rows} rowKey={pathKey} testId="site-paths" />
       {edited && <PathDialog {...props} row={edited.row} close={() => setEdited(undefined)} />}
       {removal && (
         <EntryDialog {...removal} {...{ hosts, scope }} name={site.name} close={() => setRemoval(undefined)} />

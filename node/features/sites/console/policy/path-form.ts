@@ -2,24 +2,22 @@
 import { place } from '../../../../../webui/src/display/format.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
 import type { SitePath, SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
-import { hasTarget } from '../../../../config/expansion/site-routes.ts'
+import { hasTarget } from '../../../../config/expansion/own-pools.ts'
+import { shorterPaths } from '../../../../config/inheritance/levels.ts'
+import { isPlainPath, pathKey } from '../../../../config/values/site-path.ts'
 import type { EditBody, PathRule } from '../../api-schemas.ts'
 import { wordsIn } from '../data/lists.ts'
 import { clientsOf, withClients } from './clients.ts'
+import { withTarget, withTimeout, type TargetValues } from './path-target.ts'
 
-export const targetKinds = ['inherited', 'servers', 'pool', 'redirect', 'status'] as const
 const limitField = 'maxRequestBodyBytes'
 const units = ['', 'KiB', 'MiB', 'GiB', 'TiB']
 
-export interface PathValues {
+export interface PathValues extends TargetValues {
   readonly path: string
-  readonly kind: (typeof targetKinds)[number]
-  /** The servers, pool, URL or status. */
-  readonly target: string
-  /** Empty: the path is forwarded as it is. */
-  readonly prefix: string
-  readonly permanent: boolean
-  readonly keepPath: boolean
+  readonly exact: boolean
+  /** Empty: all. */
+  readonly methods: string
   readonly allow: string
   readonly deny: string
   readonly limit: string
@@ -32,13 +30,29 @@ interface PathChange {
   readonly targets: EditBody | undefined
 }
 
-export const keyOf = (path: string): string => path.replace(/\/$/, '').toLowerCase()
-const isBelow = (path: string, outer: string): boolean => keyOf(path).startsWith(`${keyOf(outer)}/`)
+const inAnyCase = (part: SitePath): SitePath => ({ ...part, path: part.path.toLowerCase() })
+
+/** Equal for the paths that the table should have only once. */
+export const keyOf = (part: SitePath): string =>
+  pathKey(inAnyCase(part.exact ? part : { ...part, path: part.path.replace(/\/$/, '') }))
+
+/** Which requests a new path gets. */
+export function selectorOf(path: string, { exact, methods }: PathValues): SitePath {
+  const names = wordsIn(methods.toUpperCase())
+  const match = { methods: names, headers: [], cookies: [], query: [], sources: [] }
+  return { path, ...(exact && { exact }), ...(names.length > 0 && { match }) }
+}
+
+/** The path without its settings. */
+const bare = ({ path, exact, match }: SitePath): SitePath => ({
+  path,
+  ...(exact && { exact }),
+  ...(match && { match }),
+})
 
 /** The longest path above this one that has a target of its own. */
-export const outerPathOf = ({ paths = [] }: SitePolicy, path: string): string | undefined =>
-  paths.filter((one) => hasTarget(one) && isBelow(path, one.path)).sort((a, b) => b.path.length - a.path.length)[0]
-    ?.path
+export const outerPathOf = (site: SitePolicy, part: SitePath): string | undefined =>
+  shorterPaths(site, part).findLast(hasTarget)?.path
 
 /** Reads `500`, `64k` or `10 MB`. As in nginx, units are powers of 1024. Undefined: it is no size. */
 export function bytesOf(text: string): number | undefined {
@@ -60,18 +74,23 @@ export function durationOf(text: string): string | undefined {
 }
 
 function targetOf(part: SitePath): Pick<PathValues, 'kind' | 'target'> {
-  const { deny, status = 403, redirect, servers, serverTls, pool, pools } = part
+  const { deny, status = 403, redirect, respond, static: files, servers, serverTls, pool, pools, poolMap } = part
   if (deny === true) return { kind: 'status', target: String(status) }
   if (redirect !== undefined) {
     const { location, scheme = 'https', host, port, prefix, path } = redirect
     const origin = host === undefined ? '' : `${scheme}://${port === undefined ? host : place(host, port)}`
     return { kind: 'redirect', target: location ?? origin + (prefix ?? path ?? '/') }
   }
+  if (respond !== undefined) return { kind: 'respond', target: String(respond.status) }
   const scheme = serverTls?.enabled === true ? 'https://' : ''
   if (servers !== undefined)
     return { kind: 'servers', target: servers.map(({ address, port }) => scheme + place(address, port)).join(' ') }
   const target = pool ?? pools?.map((share) => share.pool).join(' ')
-  return target === undefined ? { kind: 'inherited', target: '' } : { kind: 'pool', target }
+  if (target !== undefined) return { kind: 'pool', target }
+  if (poolMap !== undefined) return { kind: 'map', target: poolMap }
+  return files === undefined
+    ? { kind: 'inherited', target: '' }
+    : { kind: 'files', target: files.archive ?? files.directory ?? '' }
 }
 
 /** @param part with an empty path, the whole site */
@@ -80,7 +99,10 @@ export function valuesOf(part: SitePath): PathValues {
   const { allow, deny } = clientsOf(part)
   return {
     path,
+    exact: part.exact === true,
+    methods: part.match?.methods.join(' ') ?? '',
     ...targetOf(part),
+    body: part.respond?.body ?? '',
     prefix: rewrite?.prefix ?? '',
     permanent: redirect === undefined || [301, 308].includes(redirect.status),
     keepPath: redirect === undefined || redirect.prefix !== undefined,
@@ -91,12 +113,12 @@ export function valuesOf(part: SitePath): PathValues {
   }
 }
 
-export const forwards = ({ kind }: PathValues): boolean => kind !== 'redirect' && kind !== 'status'
+export const forwards = ({ kind }: PathValues): boolean => !['redirect', 'status', 'respond', 'files'].includes(kind)
 
 /** The lowest limit applies, so a path with a higher one needs an exception. The node adds that for a listener's limit. */
 export function withLimitExceptions(site: SitePolicy): SitePolicy {
   const paths = site.paths?.map((path) => {
-    const outer = [site, ...site.paths!.filter((one) => isBelow(path.path, one.path))]
+    const outer = [site, ...shorterPaths({ paths: site.paths!.map(inAnyCase) }, inAnyCase(path))]
     return outer.some((one) => (one[limitField] || Infinity) < (path[limitField] ?? 0))
       ? withException(path, true)
       : path
@@ -113,8 +135,9 @@ function withException(path: SitePath, isExcepted: boolean): SitePath {
 /** Replaces or adds a path. One without settings is removed. */
 function withPath(site: SitePolicy, next: SitePath): SitePolicy {
   const all = site.paths ?? []
-  const at = all.findIndex(({ path }) => path === next.path)
-  const paths = all.toSpliced(at < 0 ? all.length : at, 1, ...(Object.keys(next).length > 1 ? [next] : []))
+  const at = all.findIndex((one) => pathKey(one) === pathKey(next))
+  const hasSettings = Object.keys(next).length > Object.keys(bare(next)).length
+  const paths = all.toSpliced(at < 0 ? all.length : at, 1, ...(hasSettings ? [next] : []))
   return withLimitExceptions(withOptional(site, 'paths', paths.length === 0 ? undefined : paths))
 }
 
@@ -129,6 +152,12 @@ function ruleOf(path: string, old: PathValues, values: PathValues): PathRule {
     ...(prefix !== old.prefix && { replacePrefix: prefix || path }),
   }
 }
+
+/** The site's API knows prefixes with the usual targets. The dialog writes any other path into the document itself. */
+const isForSiteCommands = (part: SitePath, ...values: readonly PathValues[]): boolean =>
+  isPlainPath(part) &&
+  !(part.static ?? part.poolMap) &&
+  values.every(({ kind }) => !['respond', 'files', 'map'].includes(kind))
 
 interface PathEdit {
   readonly site: SitePolicy
@@ -147,14 +176,14 @@ export function changeOf({ site, part, old, values, hasTargets }: PathEdit): Pat
   const { path } = part
   if (path === '') return { entry: differs('allow', 'deny') ? withClients(site, clients) : site, targets: undefined }
 
-  const hasNewTarget = differs('kind', 'target', 'prefix', 'permanent', 'keepPath')
+  const hasNewTarget = differs('kind', 'target', 'prefix', 'permanent', 'keepPath', 'body')
   const limit = bytesOf(values.limit)
   let next = differs('allow', 'deny') ? withClients(part, clients) : part
   if (differs('limit') && forwards(values)) next = withOptional(withException(next, false), limitField, limit)
-  if (hasNewTarget && !hasTargets) {
-    const status = values.kind === 'status' ? Number(values.target) || 0 : undefined
-    next = withOptional(next, 'deny', status === undefined ? undefined : true)
-    next = withOptional(next, 'status', status === 403 ? undefined : status)
+  if (!hasTargets || !isForSiteCommands(part, old, values)) {
+    if (hasNewTarget) next = withTarget(next, old, values)
+    if (differs('timeout') && forwards(values)) next = withTimeout(next, durationOf(values.timeout))
+    return { entry: withPath(site, next), targets: undefined }
   }
   // The end of a target also ends the path's timeout.
   const hasNewTimeout = differs('timeout') || (hasNewTarget && values.timeout !== '')
@@ -167,13 +196,13 @@ export function changeOf({ site, part, old, values, hasTargets }: PathEdit): Pat
     ...(differs('kind') && values.kind === 'inherited' && { removeRules: [path] }),
     ...(limits && Object.keys(limits).length > 0 && { pathLimits: { path, ...limits } }),
   }
-  return { entry: withPath(site, next), targets: hasTargets && Object.keys(targets).length > 0 ? targets : undefined }
+  return { entry: withPath(site, next), targets: Object.keys(targets).length > 0 ? targets : undefined }
 }
 
 /** The node ends a target or a refusal itself, together with the exceptions that depend on it. */
 export function removalOf(site: SitePolicy, part: SitePath, hasTargets: boolean): PathChange {
   const { path, deny } = part
-  return hasTargets && (deny === true || hasTarget(part))
+  return hasTargets && isForSiteCommands(part, valuesOf(part)) && (deny === true || hasTarget(part))
     ? { entry: withPath(site, { path, ...(deny && { deny }) }), targets: { removeRules: [path] } }
-    : { entry: withPath(site, { path }), targets: undefined }
+    : { entry: withPath(site, bare(part)), targets: undefined }
 }

@@ -111,7 +111,9 @@ export class OtherPaths {
       if (this.#responseRefusals().some((rule) => rule.readsDerivedValue || !refusals.includes(rule))) return false
       return this.#passes(index) || !skipsGuard(routes[reader], routes[index], settings)
     }
-    if (this.#containsGuardedPath(source) || this.#containsGuardedPath(destination)) return false
+    const reaches = (target: string, implied: number): boolean =>
+      [method, implied].some((one) => this.#containsGuardedPath(target, one))
+    if (reaches(source, Method.get) || reaches(destination, Method.put)) return false
     return (
       this.#everyPath(source, (path) => this.#passes(this.#match(path, method)) && staysProtected(path)) &&
       this.#everyPath(
@@ -131,13 +133,14 @@ export class OtherPaths {
     return this.#refusingRules.filter((rule) => rule.predict(view) !== false)
   }
 
-  /** Whether a site guards a path below a collection, as the client or the member names it. */
-  #containsGuardedPath(target: string): boolean {
+  /** Whether a site guards a collection, or a path below it, as the client or the member names it. */
+  #containsGuardedPath(target: string, method: number): boolean {
     const guarded = GuardedPaths.of(this.#context)
     if (guarded === undefined) return false
-    const prefixes = [target, this.#rewritten(this.#match(target, this.#method)) ?? target, this.#target].flatMap(
-      (one) => prefixesOf(one.replace(/\?.*/, ''), Reading.ignoreCase),
+    const prefixes = [target, this.#rewritten(this.#match(target, method)) ?? target, this.#target].flatMap((one) =>
+      prefixesOf(one.replace(/\?.*/, ''), Reading.ignoreCase),
     )
+    if (method !== this.#method && guarded.isGuarded(this.#probe, this.#client, ascii(this.#target))) return true
     return guarded.paths.some((path) => {
       const canonical = canonicalPath(path, Reading.ignoreCase)
       return (
