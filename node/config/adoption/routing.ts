@@ -5,6 +5,7 @@ import { usesField } from '../expansion/route-settings.ts'
 import { routeSettingNames } from '../expansion/shapes.ts'
 import { followsSite, hasRouting, routesOn } from '../expansion/site-routes.ts'
 import { percentOf } from '../expansion/targets.ts'
+import { withWholeRedirect } from '../expansion/whole-redirect.ts'
 import type { Route } from '../schema/document.ts'
 import type { EntryRoute } from '../schema/site-routing.ts'
 import type { SiteEntry } from '../schema/site.ts'
@@ -34,7 +35,7 @@ export function withRouting(base: SiteEntry, tables: readonly Table[], homes: re
   if (isRedirected) {
     const hidden = tables.map((table) => ({ ...table, routes: table.routes.slice(1) }))
     const rest = hidden.every(({ routes }) => routes.length === 0) ? base : withRouting(base, hidden, homes)
-    return rest && { ...rest, redirect: redirect! }
+    return rest && withWholeRedirect(rest, redirect!)
   }
   const fits = (site: SiteEntry): boolean =>
     (site.routes!.length > 0 || hasRouting(without(site, 'routes'))) &&
@@ -87,7 +88,7 @@ const targetOf = (route: Partial<Route> | undefined): unknown => [route?.pool, r
 /** The ways to write the target of the main route. */
 function targetsOf(route: Partial<Route> = {}): Partial<SiteEntry>[] {
   const { pool, pools, split } = route
-  const others = picked(route, ['poolMap', 'respond', 'static'])
+  const others = picked(route, ['poolMap', 'redirect', 'respond', 'static'])
   if (pools === undefined) return [{ ...(pool && { pool }), ...others }, ...(pool ? [{ pool }] : [])]
   const [first, canary] = pools
   const asCanary = pools.length === 2 && {

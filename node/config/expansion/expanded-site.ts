@@ -18,6 +18,7 @@ import { displacedRoute, positionOf, rankOf, type Block } from './route-position
 import { withUsedFields } from './route-settings.ts'
 import { routingFieldNames, shapes } from './shapes.ts'
 import { inboundRedirect, routesOn } from './site-routes.ts'
+import { isRedirectedWhole } from './whole-redirect.ts'
 import { defaultPorts, type Scheme } from '../values/server-url.ts'
 import { coveringRoutes } from '../sites/reach.ts'
 
@@ -71,7 +72,7 @@ export class ExpandedSite {
     const paths = entry.paths?.map((path) => without(path, ...routingFieldNames))
     const policy = { ...without(entry, ...routingFieldNames), ...(paths && { paths }) }
     // A redirected site has no routes to its servers, which must stay guarded for unknown hosts.
-    const kept = entry.redirect !== undefined && restricts(policy) ? poolsIn(entry) : []
+    const kept = isRedirectedWhole(entry) && restricts(policy) ? poolsIn(entry) : []
     this.policy = this.#keep(
       'policy',
       '',
@@ -158,7 +159,7 @@ export class ExpandedSite {
     routes: readonly SiteRoute[],
     faults: Fault[],
   ): Block[] {
-    const { [list]: hosts = [], defaultOn, redirect } = this.entry
+    const { [list]: hosts = [], defaultOn } = this.entry
     const fullCanaries = serverOwnersOf(this.entry).flatMap(([owner]) =>
       'percent' in owner && owner.percent === 100 ? (poolNameOf(this.entry, owner) ?? []) : [],
     )
@@ -169,7 +170,7 @@ export class ExpandedSite {
     )
     const groups: { position: number; rank: number; hosts: string[]; isDefault?: true }[] = []
     for (const [at, host] of hosts.entries()) {
-      const displaced = displacedRoute(listener, host, before, list === 'redirectFrom' || redirect !== undefined)
+      const displaced = displacedRoute(listener, host, before, list === 'redirectFrom' || isRedirectedWhole(this.entry))
       const rival = displaced && coveringRoutes(listener, host).find(isCatchAll)
       if (isComplete && rival !== undefined && listsAny(rival, [host])) {
         const names = { host, route: rival.name, listener: listener.name }

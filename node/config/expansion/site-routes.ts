@@ -16,9 +16,7 @@ import { routeNameIn, withPathRoutes, type SiteRoute } from './path-routes.ts'
 import { usesField, withSettings } from './route-settings.ts'
 import { routeSettingNames, shapes } from './shapes.ts'
 import { actionOf, targetOf } from './targets.ts'
-
-export { hasTarget, routeNameIn, targetOf }
-export { percentOf, reweighed } from './targets.ts'
+import { isRedirectedWhole } from './whole-redirect.ts'
 
 const routeOf = (fields: Partial<Route>): Route => ({ name: '', hosts: [], paths: [], ...fields })
 
@@ -66,7 +64,9 @@ export function inboundRedirect(site: SiteEntry, { protocol, port }: Home['liste
 
 /** The route for the site's own target, with all the settings that its paths inherit. */
 function mainRoute(site: SiteEntry, listener: Home['listener']): Route {
-  const route = withSettings(routeOf({ name: site.name, rewriteRedirects: true, ...actionOf(site, site) }), site)
+  const { name, redirect } = site
+  const own = redirect === undefined ? routeOf({ name, ...actionOf(site, site) }) : redirectRoute(site, name, redirect)
+  const route = withSettings({ ...own, rewriteRedirects: true }, site)
   if (route.rewrite?.prefix === undefined) return route
   const outer = inherit<RewriteResponse>('rewriteResponse', [listener, site])
   return withPrefixInResponses({ ...route, paths: ['/'] }, routeOf({}), outer)
@@ -74,8 +74,7 @@ function mainRoute(site: SiteEntry, listener: Home['listener']): Route {
 
 export function routesOn(site: SiteEntry, { listener, httpsPort }: Home, faults: Fault[]): SiteRoute[] {
   const { name, redirect } = site
-  // The rest of the site stays in its entry, and serves again when the redirect ends.
-  if (redirect !== undefined) return [{ route: redirectRoute(site, name, redirect), field: '' }]
+  if (isRedirectedWhole(site)) return [{ route: redirectRoute(site, name, redirect!), field: '' }]
   const routes = (site.routes ?? []).flatMap((written, at): SiteRoute | [] =>
     (written.listeners?.includes(listener.name) ?? httpsPort === undefined)
       ? { route: entryRoute(site, written), field: `/routes/${at}` }

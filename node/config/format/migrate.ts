@@ -6,6 +6,7 @@ import { mapNamedPools, withoutWebDefaults } from '../expansion/named-pools.ts'
 import { isFields, without, type Fields } from '../values/fields.ts'
 import { withPoolRetries, withRetriesNumbers } from './pool-retries.ts'
 import { keepingEffect, withoutClear } from './replaced-groups.ts'
+import { withWholeRedirects } from './whole-redirects.ts'
 
 /** A step gets unvalidated input, which it must not change. It returns what needs no change as the same objects. */
 interface Step {
@@ -26,6 +27,7 @@ const keepingPoolDefaults = (document: Fields): Fields => mapNamedPools(document
 /** Oldest first. Loading puts keys in order and fills in defaults, so those need no `up`. */
 const steps: readonly Step[] = [
   { up: withPoolRetries, down: withRetriesNumbers },
+  { up: withWholeRedirects, meaningLevel: 12 },
   { up: keepingEffect, down: withoutClear, meaningLevel: 12 },
   { up: keepingPoolDefaults, meaningLevel: 12 },
 ]

@@ -5,9 +5,16 @@ import type { Expansion } from '../expansion/expand.ts'
 import { autoCertificate } from '../expansion/expanded-site.ts'
 import type { Home } from '../expansion/homes.ts'
 import { originOf } from '../expansion/origins.ts'
-import { firstExactHost, modelPoolOf, poolNameOf, targetOwnerOf, type ServerOwner } from '../expansion/own-pools.ts'
+import {
+  hasTarget,
+  firstExactHost,
+  modelPoolOf,
+  poolNameOf,
+  targetOwnerOf,
+  type ServerOwner,
+} from '../expansion/own-pools.ts'
 import { poolSettingNames, routeKindsByField, routeSettingNames, routingFieldNames } from '../expansion/shapes.ts'
-import { followsSite, hasRouting, hasTarget } from '../expansion/site-routes.ts'
+import { followsSite, hasRouting } from '../expansion/site-routes.ts'
 import { inherit } from '../inheritance/inherit.ts'
 import { shorterPaths } from '../inheritance/levels.ts'
 import type { ProblemList } from '../schema/complete.ts'

@@ -1,5 +1,5 @@
 /** Reads the `bypass` of a request, which accepts the hard effects about some guards. Pure. */
-import { routeNameIn } from '../../../config/expansion/site-routes.ts'
+import { routeNameIn } from '../../../config/expansion/path-routes.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { nameLike } from '../../../config/sites/route-hosts.ts'
 import type { SiteDraft } from './draft.ts'

@@ -1,6 +1,6 @@
 /** Sets the share of a site's requests that one pool gets. Pure. */
 import { modelPoolOf, poolNameOf, usualPoolName } from '../../../config/expansion/own-pools.ts'
-import { reweighed, targetOf } from '../../../config/expansion/site-routes.ts'
+import { reweighed, targetOf } from '../../../config/expansion/targets.ts'
 import { usesTable } from '../../../config/rules/persistence.ts'
 import type { Pool, Route } from '../../../config/schema/document.ts'
 import type { EntryPath, SiteEntry } from '../../../config/schema/site.ts'

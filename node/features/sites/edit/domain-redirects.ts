@@ -3,10 +3,10 @@ import { autoCertificate } from '../../../config/expansion/expanded-site.ts'
 import { firstExactHost } from '../../../config/expansion/own-pools.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { hasRouting } from '../../../config/expansion/site-routes.ts'
+import { withoutRedirect, withWholeRedirect } from '../../../config/expansion/whole-redirect.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { listenersOf } from '../../../config/sites/reach.ts'
 import { isDomainRedirect, namesOf } from '../../../config/sites/route-hosts.ts'
-import { without } from '../../../config/values/fields.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
 import type { EditBody, SiteSettings } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
@@ -44,8 +44,8 @@ export function* redirectTo(draft: SiteDraft, text: string): Steps {
   const entry = draft.entry!
   if (text === '') {
     if (entry.redirect === undefined) return out.refuse(field, siteMessages.notRedirected({ host: draft.host }))
-    if (!hasRouting(without(entry, 'redirect'))) return void (yield* removeSite(draft, { isAdministrator: false }))
-    draft.edit(() => without(entry, 'redirect'), field)
+    if (!hasRouting(withoutRedirect(entry))) return void (yield* removeSite(draft, { isAdministrator: false }))
+    draft.edit(() => withoutRedirect(entry), field)
     return void draft.results.push(siteMessages.resultNames({ hosts }))
   }
   const hasScheme = /^https?:\/\//i.test(text)
@@ -59,7 +59,7 @@ export function* redirectTo(draft: SiteDraft, text: string): Steps {
   )
     return out.refuse(field, siteMessages.invalidHost({ text }))
   const target = hasScheme || given.port !== '' ? given : new URL(siteOf(document, given.hostname)?.url ?? given)
-  draft.edit(() => ({ ...entry, redirect: { status: 301, ...originFields(target), keepQuery: true } }), field)
+  draft.edit(() => withWholeRedirect(entry, { status: 301, ...originFields(target), keepQuery: true }), field)
   warnOfMonitors(draft, draft.listeners)
   draft.results.push(siteMessages.resultDomainRedirected({ hosts, target: target.origin }))
 }

@@ -1,7 +1,8 @@
 /** A site in a document that is being changed. Pure. */
 import type { Message } from '../../../../messages/message.ts'
 import type { Expansion } from '../../../config/expansion/expand.ts'
-import { hasRouting, routeNameIn } from '../../../config/expansion/site-routes.ts'
+import { hasRouting } from '../../../config/expansion/site-routes.ts'
+import { routeNameIn } from '../../../config/expansion/path-routes.ts'
 import { withExpandedEdits } from '../../../config/expansion/write-back.ts'
 import type { ConfigurationDocument, ExpandedDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'

@@ -2,7 +2,7 @@
 import { hasOnlyDefaults } from '../../../config/adoption/front.ts'
 import { hasBudget } from '../../../config/adoption/site-tables.ts'
 import { Homes } from '../../../config/expansion/homes.ts'
-import { routeNameIn } from '../../../config/expansion/site-routes.ts'
+import { routeNameIn } from '../../../config/expansion/path-routes.ts'
 import type { Listener } from '../../../config/schema/document.ts'
 import type { EntryRoute, Listen } from '../../../config/schema/site-routing.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'

@@ -1,8 +1,8 @@
 /** The path rules of a site: the targets and refusals of its `paths`. Pure. */
 import { inherit } from '../../../config/inheritance/inherit.ts'
 import { withSetting } from '../../../config/inheritance/write.ts'
-import { poolNameOf, usualPoolName, withoutTarget } from '../../../config/expansion/own-pools.ts'
-import { hasRouting, hasTarget } from '../../../config/expansion/site-routes.ts'
+import { hasTarget, poolNameOf, usualPoolName, withoutTarget } from '../../../config/expansion/own-pools.ts'
+import { hasRouting } from '../../../config/expansion/site-routes.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { EntryRoute } from '../../../config/schema/site-routing.ts'
 import type { EntryPath, SiteEntry } from '../../../config/schema/site.ts'

@@ -26,7 +26,7 @@ import {
 } from './entries.ts'
 import { addsSlash, checkReached, prefixOfRule } from './rule-routes.ts'
 import { completed } from '../../../config/expansion/complete.ts'
-import { hasTarget } from '../../../config/expansion/site-routes.ts'
+import { hasTarget } from '../../../config/expansion/own-pools.ts'
 import { shapes } from '../../../config/expansion/shapes.ts'
 
 export const refusalOf = (status: number): Partial<SitePath> => ({ deny: true, ...(status !== 403 && { status }) })

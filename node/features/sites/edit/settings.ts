@@ -21,7 +21,7 @@ import { forwardedPathsOf } from './path-settings.ts'
 import { healthPathOf, mainPoolsOf, stickyOf } from './pool-settings.ts'
 import { ruleOf } from './rule-routes.ts'
 import { mainPoolOf, serversOf } from './servers.ts'
-import { percentOf } from '../../../config/expansion/site-routes.ts'
+import { percentOf } from '../../../config/expansion/targets.ts'
 
 export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'adoptable'> {
   const { document, host, hosts, main, routes } = draft

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Effect, ValidateResult } from '../../../api/contract/types.ts'
 import { isAcceptedIn } from '../../../changes/effects/accept-query.ts'
-import { hasTarget } from '../../../config/expansion/site-routes.ts'
+import { hasTarget } from '../../../config/expansion/own-pools.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { failureText, type Cluster } from './cluster.ts'
 import { Draft } from './draft.ts'

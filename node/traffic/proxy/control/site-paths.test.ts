@@ -62,6 +62,35 @@ test('files, an exact redirect, a fixed response, a canary and a limit for one m
   }
 })
 
+const actions = {
+  'pool: b': 'b',
+  'pools: [{pool: b}, {pool: c}]': 'b=1,c=1',
+  'static: {archive: www}': 'www',
+  'respond: {status: 410}': '410',
+  "redirect: {location: 'https://b.test/'}": '302 https://b.test/',
+}
+
+test('bug: a path with any action comes before the site, whatever the action of the site is', (t) => {
+  const ofPaths = {
+    ...actions,
+    'pool: d': 'd',
+    'respond: {status: 200}': '200',
+    'rules: [{respond: {status: 451}}]': '451',
+  }
+  for (const [ofSite, usual] of Object.entries(actions))
+    for (const [ofPath, own] of Object.entries(ofPaths))
+      for (const more of ['', 'exact: true, ', `${post}, `].filter((one) => !(one.includes('match') && own === '451')))
+        for (const certificate of ['', ', certificate: www']) {
+          const at = siteWith(ofSite + certificate, `{path: /a, ${more}${ofPath}}`)
+          t.deepEqual([at('POST /a'), at('POST /b')], [own, usual], `${ofSite}${certificate}; ${more}${ofPath}`)
+        }
+})
+
+test('a redirect beside the servers of a site takes its paths too', (t) => {
+  const at = siteWith('pool: a, redirect: {host: b.test}', '{path: /a, pool: b}')
+  t.deepEqual([at('GET /a'), at('GET /b')], ['302 http://b.test/a', '302 http://b.test/b'])
+})
+
 test('an exact path comes first, then the longest prefix, then conditions in their written order', (t) => {
   const conditional = [`{path: /a, ${post}, pool: b}`, `{path: /a, ${beta}, pool: c}`]
   const others = ['{path: /a, pool: a}', '{path: /a/b, pool: d}', '{path: /a/x, exact: true, respond: {}}']
@@ -122,7 +151,7 @@ test('a canary on a path without servers takes its share of those that the path 
 
 test('the rules of a site hold for all its paths and routes, before their own', (t) => {
   const at = siteWith(
-    `pool: a, rules: [{${beta}, respond: {status: 403}}], routes: [{name: php, match: {pathRegex: php}, pool: c}]`,
+    `pool: a, rules: [{${beta}, respond: {status: 403}}], routes: [{name: php, match: {pathRegex: ^/a.php}, pool: c}]`,
     '{path: /b, pool: b, rules: [{paths: [/b/x], respond: {status: 451}}]}',
     '{path: /old, redirect: {location: /new}}',
   )
