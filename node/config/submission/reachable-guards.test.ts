@@ -27,6 +27,8 @@ for (const [title, guard, route, field] of [
   ['another prefix', deny, rewriting({ prefix: '/public' })],
   ['another pool', limited, rewriting({ prefix: '/' }, { pool: 'b' })],
   ['another host', { ...deny, hosts: ['b'] }, rewriting({ prefix: '/' }, { hosts: ['a'] })],
+  ['a host outside the wildcard', { ...deny, hosts: ['b'] }, rewriting({ prefix: '/' }, { hosts: ['*.a'] })],
+  ['a host below the wildcard', { ...deny, hosts: ['b.a'] }, rewriting({ prefix: '/' }, { hosts: ['*.a'] }), 'rewrite'],
   ['the same guard', limited, rewriting({ prefix: '/' }, { rateLimit: limited.rateLimit })],
   ['a default server in front', { ...deny, ...everyHost }, rewriting({ prefix: '/' }, { hosts: ['a'] }), 'rewrite'],
   ['last', deny, { paths: ['/v1'], rewrite: { prefix: '/', last: true } }],

@@ -1,7 +1,7 @@
 /** Warns of a rewrite without `last`, or a static file's path, that leads to what another route guards. Pure. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
-import { matchesAllPaths, matchesPath, namesPathStartingWith } from '../overlap/overlap.ts'
+import { hostsMayOverlap, matchesAllPaths, matchesPath, namesPathStartingWith } from '../overlap/overlap.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ExpandedDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { reachedRoutes } from '../sites/reach.ts'
@@ -91,7 +91,9 @@ function* guardsNear(route: Route, byHost: ReadonlyMap<string, readonly Route[]>
   const rewritten = route.rewrite?.host?.toLowerCase().replace(/:\d+$/, '')
   const hosts = [...hostsOf(route), ...(rewritten === undefined ? [] : [rewritten])]
   const keys = hosts.some((host) => /[*$]/.test(host)) ? byHost.keys() : ['*', ...hosts.flatMap(routeHostsCovering)]
-  for (const key of keys) yield* byHost.get(key) ?? []
+  const isAnyHost = hosts.some((host) => host === '*' || host.includes('$'))
+  for (const key of keys)
+    for (const other of byHost.get(key) ?? []) if (isAnyHost || hostsMayOverlap({ hosts }, other)) yield other
 }
 
 /** Whether the routes are of two sites. A default server matches every host, but stands behind the other sites. */

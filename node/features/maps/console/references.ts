@@ -12,8 +12,11 @@ const known = new WeakMap<AnyDocument, Reference[]>()
 export function poolReferences(document: AnyDocument): Reference[] {
   if (document.maps === undefined) return []
   if (!known.has(document)) {
-    const owners = [...document.listeners, ...(document.sites ?? [])]
-    const users = [...owners.flatMap(({ routes = [] }) => routes), ...(document.sites ?? []).flatMap(partsOf)]
+    const { listeners, sites = [] } = document
+    const users = [
+      ...listeners.flatMap(({ routes }) => routes),
+      ...sites.flatMap((site) => [...partsOf(site), ...(site.routes ?? [])]),
+    ]
     const used = new Set(users.map(({ poolMap }) => poolMap))
     known.set(
       document,
