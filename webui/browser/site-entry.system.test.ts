@@ -84,7 +84,7 @@ withBrowser('edits of a site’s pool, listener and route are stored in its entr
       listeners.at(-1)!.routes.map(({ paths }) => paths),
       [['/status']],
     )
-    t.like(sites, [{ retries: 5, servers: [{ weight: 1 }, { weight: 3 }], routes: [{ description: 'PHP' }] }])
+    t.like(sites, [{ poolRetries: 5, servers: [{ weight: 1 }, { weight: 3 }], routes: [{ description: 'PHP' }] }])
 
     await page.goto('/sites/store.test')
     for (const id of ['actions-10-20-5-11-8080', 'drain-10-20-5-11-8080', 'confirm']) await page.getByTestId(id).click()

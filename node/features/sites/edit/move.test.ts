@@ -233,3 +233,8 @@ test('a step changes the canary of a path, and its finish is refused', (t) => {
   ])
   t.throws(() => changed(before, { pool, percent: 100, finish: true }), { message: '/pool site.canaryOfPath' })
 })
+
+test('a pool that a path of the site uses already inherits in a move, like an unused one', (t) => {
+  const before = valid({ pools: [blue, green], sites: [{ ...main, paths: [{ path: '/next', pool: 'green' }] }] })
+  t.like(poolNamed(changed(before, { pool: 'green' }).document, 'green'), settings)
+})

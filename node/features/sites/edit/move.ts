@@ -138,11 +138,13 @@ export function moveToPool(draft: SiteDraft, target: string, field: string): voi
 export function preparePool(draft: SiteDraft, name: string, old: readonly Pool[], field: string): void {
   const pool = draft.poolNamed(name)!
   const { pools } = draft.stored
-  const isOwn = pools.includes(pool) && (pool.managedBy ?? pool.xds) === undefined && !isShared(draft, pool)
-  const next = isOwn ? withInherited(draft, pool, old[0]!) : pool
-  if (next !== pool) {
-    draft.out.trace(`/pools/${pools.indexOf(pool)}`, field)
-    draft.set({ pools: pools.with(pools.indexOf(pool), next) })
+  // A declared pool that a site uses has that site's defaults, and so is another object than the stored one.
+  const at = pools.findIndex((one) => one.name === name)
+  const isOwn = at >= 0 && (pool.managedBy ?? pool.xds) === undefined && !isShared(draft, pool)
+  const next = isOwn ? withInherited(draft, pools[at]!, old[0]!) : pool
+  if (isOwn) {
+    draft.out.trace(`/pools/${at}`, field)
+    draft.set({ pools: pools.with(at, next) })
   }
   for (const one of old) nameLostSettings(draft, next, one)
   draft.trials.push({ field, pool: name, members: next.members.map((member) => member.name), isNeeded: true })

@@ -199,7 +199,9 @@ export function putPool(draft: SiteDraft, pool: Pool, field: string): string | u
       return out.refuse(field, siteMessages.poolManaged({ name: old.name, owner: old.managedBy }))
     const origin = originOf(draft.expansion, old)
     out.trace(
-      origin === undefined ? `/pools/${draft.stored.pools.indexOf(old)}` : `/sites/${origin.index}${origin.field}`,
+      origin === undefined
+        ? `/pools/${draft.stored.pools.findIndex(({ name }) => name === old.name)}`
+        : `/sites/${origin.index}${origin.field}`,
       field,
     )
     draft.setExpanded({ pools: draft.document.pools.map((one) => (one === old ? pool : one)) })
