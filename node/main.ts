@@ -13,6 +13,7 @@ import { closeFenceNow } from '../vip/fence/close.ts'
 import { LeaseMap } from '../vip/fence/lease-map.ts'
 import { loadMailer } from './operations/alarms/mail.ts'
 import { tcpPortAt } from './changes/cluster-endpoints.ts'
+import { EndedDrains } from './changes/ended-drains.ts'
 import { Scheduler } from './changes/scheduler.ts'
 import { WatchRunner } from './changes/watch-runner.ts'
 import { AuthorityService } from './cluster/certificate-authority/service.ts'
@@ -151,6 +152,7 @@ const serveAlone = new ServeAloneRequests({ ...node, ...cluster })
 const context = createContext({ ...node, ...cluster, plane, monitoring, reports, recentLog, ownSummary, serveAlone })
 const drills = new DrillRunner(context, log)
 const scheduler = new Scheduler(context, log)
+const endedDrains = new EndedDrains(context)
 const watches = new WatchRunner(context, log)
 const updates = new NodeUpdates(context, log, (leaving) => send({ type: 'leaving', leaving }))
 const api = new ApiListener()
@@ -263,6 +265,9 @@ async function everySecond(): Promise<void> {
     scheduler
       .tick(Date.now())
       .catch(({ message, stack }: Error) => log('error', `scheduled changes: ${message}`, { stack }))
+    endedDrains
+      .tick(Date.now())
+      .catch(({ message, stack }: Error) => log('error', `drained servers: ${message}`, { stack }))
     updates.tick()
     void serveAlone.tick()
     void watches.tick()

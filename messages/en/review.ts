@@ -90,6 +90,8 @@ export const reviewMessages = defineMessages('review', {
   membersClosed:
     'No member of pool {{pool}} accepts connections, so its clients would be refused. {{server}}: {{cause}}',
   poolDown: 'Listener {{listener}}: route {{route}} sends traffic to pool {{pool}}, which has no available member.',
+  stateExtended:
+    'Site {{site}} joins an entry in which an operator has set {{path}} ({{state}}), so that applies to its hosts too. To avoid this, end that state first.',
   maintenanceNarrowed:
     "Visitors would reach {{host}} during an operator's maintenance, because its entry in `sites` no longer covers it on every listener. Apply this after the maintenance.",
   serverEnabled:

@@ -42,6 +42,10 @@ import type { Stores } from './validation.ts'
 import { storeHazards } from './uploads/hazards.ts'
 import { unfitClientCertificates } from './effects/client-certificates.ts'
 import { inStored } from '../config/expansion/origins.ts'
+import { joinedStates } from './effects/joined-states.ts'
+import { withoutEndedDrains } from '../config/operational/ended-drains.ts'
+import { assuredStandIns } from '../traffic/certificates/acme-origin.ts'
+import { sealerOf } from '../traffic/certificates/seal.ts'
 import { movedSites } from './effects/moved-sites.ts'
 import type { Revision } from '../config/revision/revision.ts'
 
@@ -127,6 +131,10 @@ export async function hardEffectsOf(
   return { effects: effects.filter(isReported), outlook: review.outlook }
 }
 
+/** With the downloaded lists, and without the servers whose drain has ended but which the leader has not removed yet. */
+const asRunning = (revision: Revision, context: ChangeContext): Revision =>
+  withListCopies(revision.next(withoutEndedDrains(revision.stored, Date.now())), context.state())
+
 async function allEffects(
   active: Revision,
   draft: Revision,
@@ -148,12 +156,13 @@ async function allEffects(
   mayProbe: boolean,
 ): Promise<Effect[]> {
   const { discovery } = context.state()
-  const [was, now] = [withListCopies(active, context.state()), withListCopies(draft, context.state())]
+  const [was, now] = [asRunning(active, context), asRunning(draft, context)]
   const before = await inTurn(() => withServerOverrides(was, discovery, overview.pools))
   const after = await inTurn(() => withServerOverrides(now, discovery, overview.pools))
   const facts = {
     pools: overview.pools,
     validNames: validNamesIn(stores ?? context.state(), Date.now()),
+    standIns: assuredStandIns(context.state(), sealerOf(context.directory)),
     shifts: outlook?.shifts ?? [],
   }
   const readSample = () => context.services.get(RequestSamples).read()
@@ -208,6 +217,7 @@ async function allEffects(
     ...regained,
     ...foreign,
     ...movedSites(active, draft),
+    ...joinedStates(active.stored, draft.stored),
     ...inStored(draft.expansion, [
       ...replayed.toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE)),
       ...hazards,
@@ -253,7 +263,7 @@ async function replayInTurn(
   requested?: RequestedRefusals,
 ): Promise<Review> {
   while (running.size >= maxConcurrentReviews) await Promise.race(running).catch(() => undefined)
-  const enforced = (revision: Revision): EffectiveDocument => withListCopies(revision, context.state()).effective
+  const enforced = (revision: Revision): EffectiveDocument => asRunning(revision, context).effective
   const before = enforced(active)
   const circumstances = { requested, isDown: outagesIn(before, pools) }
   const review: Promise<Review> = reviewDraft(before, enforced(draft), context.services, circumstances).finally(() =>

@@ -2,6 +2,7 @@
 import { atOnce, type Steps } from '../base/slices/steps.ts'
 import { keepManaged, managedProblems, protectManaged } from '../config/change/managed.ts'
 import { pointerIn } from '../config/change/objects.ts'
+import { withListenerNamesKept } from '../config/change/site-order.ts'
 import { withIntent, type Intent } from '../config/operational/intents.ts'
 import {
   conflictsOf,
@@ -95,7 +96,10 @@ export function rebase(draft: Draft, state: History): Rebased {
     source === 'written'
       ? protectManaged(document, state.active)
       : keepManaged(document, state.active, source === 'backup')
-  return { ...merged, result }
+  if (!result.ok) return { ...merged, result }
+  const ordered = withListenerNamesKept(result.document, state.active)
+  if (ordered === result.document) return { ...merged, result }
+  return { ...merged, result: { ok: true, document: ordered }, locate: locator(draft.document, ordered) }
 }
 
 /** The document that a draft was made from. */

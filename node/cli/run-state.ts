@@ -41,18 +41,26 @@ function outlineOf({ pools, listeners }: ExpandedDocument): ExpandedDocument {
       .map((pool) => ({
         name: pool.name,
         balance: 'hash',
+        persistence: pool.persistence && { type: pool.persistence.type },
         members: [],
         discover: entriesOf(pool).map(({ name, server }) => ({ name, server: hash('sha256', server, 'base64url') })),
       })),
-    listeners: listeners.map(({ name, vip, address, vips, addresses, port, pool, routes }) => ({
+    listeners: listeners.map(({ name, vip, address, vips, addresses, port, protocol, pool, routes }) => ({
       name,
       vip,
       address,
       vips,
       addresses,
       port,
+      protocol,
       pool,
-      routes: routes.map((route) => ({ name: route.name, hosts: route.hosts, pool: route.pool, pools: route.pools })),
+      routes: routes.map((one) => ({
+        name: one.name,
+        hosts: one.hosts,
+        paths: one.paths,
+        pool: one.pool,
+        pools: one.pools,
+      })),
     })),
   } as unknown as ExpandedDocument
 }

@@ -112,17 +112,14 @@ test('entries are listed and found under the configured names only', (t) => {
   const names = new EntryNames(stored)
   t.is(memberNameIn(stored, 'store', 'web@10.0.0.1'), 'app@10.0.0.1')
   t.deepEqual(
-    ['store', 'other', 'shop'].map((name) => names.storedPool(name)),
+    ['store', 'other', 'shop'].map((name) => names.storedPools(name).join()),
     ['shop', 'other', '-'],
   )
   t.deepEqual(
-    ['web', 'm2', 'app'].map((name) => names.storedMember('store', name)),
+    ['web', 'm2', 'app'].map((name) => names.storedMember('shop', name)),
     ['app', 'm2', '-'],
   )
-  t.deepEqual(
-    [names.configuredPool('shop'), names.configuredMember('store', 'app@10.0.0.1')],
-    ['store', 'web@10.0.0.1'],
-  )
+  t.deepEqual([names.configuredPool('shop'), names.configuredMember('shop', 'app@10.0.0.1')], ['store', 'web@10.0.0.1'])
 })
 
 test('visitors keep their servers through a conversion, a renamed site and a finished canary', (t) => {

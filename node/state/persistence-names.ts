@@ -1,16 +1,14 @@
 /** The replicated persistence names of pools and members (`../config/change/persistence-names.ts`). */
-import { followRenames, noNames, type PersistenceNames } from '../config/change/persistence-names.ts'
+import { followRenames, isValidName, noNames, type PersistenceNames } from '../config/change/persistence-names.ts'
 import { persistenceNamesLevel, recordLimits, type Records, type RecordStore, type RecordWrite } from './records.ts'
 import type { Revision } from '../config/revision/revision.ts'
 
-/** The command level from which the members of a merged pool keep the names of their cookies. */
-const mergedPoolsLevel: number = 12
+/** The command level from which a host takes its sessions along to another pool. */
+const hostScopesLevel: number = 12
 
 /** A backup is the only other source of records. */
-const validName: RegExp = /^[a-z0-9-]{1,63}$/
-
 function namesIn({ entries }: Records): PersistenceNames {
-  return new Map([...entries].flatMap(([key, { value }]) => (validName.test(value) ? [[key, value] as const] : [])))
+  return new Map([...entries].flatMap(([key, { value }]) => (isValidName(key, value) ? [[key, value] as const] : [])))
 }
 
 interface NameParts {
@@ -28,10 +26,9 @@ export function storePersistenceNames(
   if (level < persistenceNamesLevel) return
   const table = records['persistence-names']
   const next = new Map(
-    [...followRenames(before.expanded, after.expanded, namesIn(table), level >= mergedPoolsLevel)].slice(
-      0,
-      recordLimits.records,
-    ),
+    [...followRenames(before.expanded, after.expanded, namesIn(table), level >= hostScopesLevel)]
+      .filter(([, value]) => value.length <= recordLimits.value)
+      .slice(0, recordLimits.records),
   )
   const writes: RecordWrite[] = []
   for (const key of table.entries.keys()) if (!next.has(key)) writes.push({ key, value: null })

@@ -8,11 +8,13 @@ import { disabledGuards } from './disabled-guards.ts'
 import { shadowedRoutes } from './shadowed-routes.ts'
 import { trafficShifts, type Shift } from './traffic-shifts.ts'
 import { uncoveredHosts, type ValidNames } from './uncovered-hosts.ts'
+import type { StandIns } from '../../traffic/proxy/tls/stand-ins.ts'
 import type { Revision } from '../../config/revision/revision.ts'
 
 interface ClusterFacts {
   readonly pools: readonly LivePool[]
   readonly validNames: ValidNames
+  readonly standIns?: StandIns
   /** The moves that a replay has found, such as to the default pool after a route was removed. */
   readonly shifts: readonly Shift[]
 }
@@ -35,7 +37,7 @@ export function* hazardsOf(
   const shifts = [...(yield* trafficShifts(before, after, changes)), ...facts.shifts]
   const hazards = [
     ...(yield* shadowedRoutes(changes, outagesIn(before, facts.pools))),
-    ...(yield* uncoveredHosts(before, after, changes, facts.validNames)),
+    ...(yield* uncoveredHosts(before, after, changes, facts.validNames, facts.standIns)),
     ...(yield* downPools(before, after, shifts, facts.pools)),
   ]
   return [

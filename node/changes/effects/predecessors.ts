@@ -1,5 +1,6 @@
 /** Pairs the listeners and routes of a draft with their earlier versions, also after a rename. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
+import { renamedListeners } from '../../config/change/renamed-listeners.ts'
 import type { ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
@@ -19,9 +20,11 @@ export function listenerChanges(before: ExpandedDocument, after: ExpandedDocumen
   const known = new Map<string, Listener>()
   for (const listener of before.listeners)
     for (const key of [listener.name, ...endpointsOf(listener, before)]) known.set(key, listener)
+  const formerNames = new Map([...renamedListeners(before, after)].map(([former, name]) => [name, former]))
+  const givenUp = new Set(formerNames.values())
   return mapSteps(after.listeners.entries(), ([at, listener]) => {
-    const former =
-      known.get(listener.name) ?? endpointsOf(listener, after).flatMap((endpoint) => known.get(endpoint) ?? [])[0]
+    const name = formerNames.get(listener.name) ?? (givenUp.has(listener.name) ? '' : listener.name)
+    const former = known.get(name) ?? endpointsOf(listener, after).flatMap((endpoint) => known.get(endpoint) ?? [])[0]
     return { listener, former: same(former, listener) ? listener : former, field: `/listeners/${at}` }
   })
 }

@@ -4,6 +4,7 @@ import { isIP } from 'node:net'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { summariesOf, type CertificateSummary } from '../../base/x509/summary.ts'
+import { ordersOf, type Order } from '../../config/schema/acme-orders.ts'
 import type { EffectiveDocument, ExpandedDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isServing } from '../../config/schema/maintenance.ts'
 import { reachedRoutes } from '../../config/sites/reach.ts'
@@ -12,6 +13,7 @@ import { certificateCovers, routeHostsCovering } from '../../config/values/host-
 import { same } from '../../config/values/same.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { isValidAt, namesOf } from '../../traffic/proxy/tls/certificate-choice.ts'
+import { StandIns } from '../../traffic/proxy/tls/stand-ins.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { listenerChanges, type ListenerChange } from './predecessors.ts'
 
@@ -50,15 +52,16 @@ export function* uncoveredHosts(
   after: ExpandedDocument,
   changes: readonly ListenerChange[],
   validNames: ValidNames,
+  standIns: StandIns = new StandIns(),
 ): Steps<Hazard[]> {
   const [hard, soft]: [Hazard[], Hazard[]] = [[], []]
   const hasSameOrders = same(before.acme, after.acme)
-  const [oldOrders, orders] = [ordersOf(before), ordersOf(after)]
+  const [oldOrders, orders] = [ordersByName(before), ordersByName(after)]
   for (const { listener, former, field } of changes) {
     if (former !== undefined && hasSameOrders && hasSameCoverage(former, listener)) continue
-    const now = yield* coverageOf(listener, orders, validNames)
+    const now = yield* coverageOf(listener, orders, validNames, standIns)
     if (now === undefined) continue
-    const old = former && (yield* coverageOf(former, oldOrders, validNames))
+    const old = former && (yield* coverageOf(former, oldOrders, validNames, standIns))
     const takesAll =
       listener.pool !== undefined || listener.routes.some((route) => route.hosts.length === 0 && !isDenyRoute(route))
     const isServed = (host: string): boolean => takesAll || routeHostsCovering(host).some((one) => now.hosts.has(one))
@@ -105,8 +108,9 @@ export function* uncoveredRoutes(
   before: EffectiveDocument,
   after: EffectiveDocument,
   validNames: ValidNames,
+  standIns?: StandIns,
 ): Steps<Set<string>> {
-  const hazards = yield* uncoveredHosts(before, after, yield* listenerChanges(before, after), validNames)
+  const hazards = yield* uncoveredHosts(before, after, yield* listenerChanges(before, after), validNames, standIns)
   const hosts = new Set(hazards.map(({ object }) => object))
   const found = new Set<string>()
   for (const { name, routes } of hosts.size === 0 ? [] : after.listeners) {
@@ -132,8 +136,8 @@ function faultOf(
   return lacks(now) && (old === undefined || !lacks(old)) ? reviewMessages.noCertificate : undefined
 }
 
-const ordersOf = ({ acme }: ExpandedDocument): Map<string, readonly string[]> =>
-  new Map(acme?.certificates.map(({ name, hosts }) => [name, hosts]))
+const ordersByName = (document: ExpandedDocument): Map<string, Order> =>
+  new Map(ordersOf(document).map((order) => [order.name, order]))
 
 /** Compares all that `coverageOf` reads of a listener. */
 function hasSameCoverage(former: Listener, listener: Listener): boolean {
@@ -150,16 +154,21 @@ function hasSameCoverage(former: Listener, listener: Listener): boolean {
 /** Undefined: the listener does not terminate TLS, or one of its certificates is not known. */
 function* coverageOf(
   { protocol, tls, routes }: Listener,
-  orders: ReadonlyMap<string, readonly string[]>,
+  orders: ReadonlyMap<string, Order>,
   validNames: ValidNames,
+  standIns: StandIns,
 ): Steps<Coverage | undefined> {
   if (tls === undefined || (protocol !== 'https' && protocol !== 'tcp')) return undefined
   const coverage: Coverage = { hosts: new Map(), valid: new Set(), expected: new Set(), wildcards: new Set() }
   for (const name of tls.certificates) {
     const valid = validNames(name)
-    const expected = orders.get(name)?.map((host) => host.toLowerCase()) ?? valid
+    const order = orders.get(name)
+    const expected = order?.hosts ?? valid
     if (expected === undefined) return undefined
     for (const host of valid ?? []) coverage.valid.add(host)
+    for (const host of order?.hosts ?? [])
+      if (!certificateCovers(coverage.valid, host) && standIns.find(order!, host) !== undefined)
+        coverage.valid.add(host)
     for (const host of expected) {
       coverage.expected.add(host)
       for (const wildcard of routeHostsCovering(host).slice(1)) coverage.wildcards.add(wildcard)

@@ -7,6 +7,8 @@ import type { NodeTrouble } from '../../observe/report.ts'
 import type { ClusterServiceContext, MonitorState, Service } from '../../services/context.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { isOpen, type Watch } from '../../state/watches.ts'
+import { assuredStandIns } from '../../traffic/certificates/acme-origin.ts'
+import { sealerOf } from '../../traffic/certificates/seal.ts'
 import { uncoveredRoutes, validNamesIn } from '../effects/uncovered-hosts.ts'
 import type { IntendedRefusals } from '../review/outlook.ts'
 import { Rows, type Subject } from './counts.ts'
@@ -61,8 +63,10 @@ export class WatchService implements Service {
       ({ isPassing, host }) => isPassing && !(expectations && isGivenUp(host, expectations)),
     )
     const monitors = await inSlices(monitorsOf(passing, touched, [before, after]))
-    const validNames = validNamesIn(this.#context.cluster.state(), Date.now())
-    const uncovered = await inSlices(uncoveredRoutes(before, after, validNames))
+    const { cluster } = this.#context
+    const validNames = validNamesIn(cluster.state(), Date.now())
+    const standIns = assuredStandIns(cluster.state(), sealerOf(cluster.directory))
+    const uncovered = await inSlices(uncoveredRoutes(before, after, validNames, standIns))
     const reports = this.#context.reports()
     this.#baseline.add(reports, performance.now())
     return inSlices(this.#baseline.plan(touched, reports, { expectations, intended, monitors, uncovered }))

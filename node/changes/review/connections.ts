@@ -5,6 +5,7 @@
 import { apiMessages } from '../../../messages/en/api.ts'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
+import { renamedListeners } from '../../config/change/renamed-listeners.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { sourceTitle } from '../../config/rules/discovery.ts'
 import { configuredNameOf } from '../../config/values/host-name.ts'
@@ -93,15 +94,17 @@ function vipEffects(before: EffectiveDocument, after: EffectiveDocument, live: L
 
 const portKeyOf = ({ protocol, port, portEnd }: Listener): string => `${protocol} ${port} ${portEnd ?? port}`
 
-/** Open connections drain. That harms nobody if their clients can connect again, as after a rename. */
+/** Open connections drain. That harms nobody if their clients can connect again, as after a TCP listener's rename. */
 function listenerEffects(before: EffectiveDocument, after: EffectiveDocument, live: Live): Hazard[] {
   const kept = byName(after.listeners)
+  const renamed = renamedListeners(before, after)
+  const takenNames = new Set(renamed.values())
   let byPort: Map<string, Listener[]> | undefined
   const counters = byName(live.listeners)
   const clientsAt = clientsByPlace(live)
   return before.listeners.flatMap((listener): Hazard[] => {
     const { name, protocol, drainTimeout = defaultListenerDrain } = listener
-    const next = kept.get(name)
+    const next = kept.get(renamed.get(name) ?? (takenNames.has(name) ? '' : name))
     const connections = counters.get(name)?.connections ?? 0
     const addresses = addressesOf(listener, before)
     const staying = next?.protocol === protocol ? addressesOf(next, after) : []

@@ -86,8 +86,13 @@ class Places {
 /**
  * The earlier version of each pool with affinity that has one, by name. A pool counts as renamed if it has a server of
  * an earlier pool and has taken over a route from it. If no route names one of the two, the earlier name must be gone.
+ * @param successors from `successorsByHost`, which comes first
  */
-export function formerPools(before: ExpandedDocument, after: ExpandedDocument): Map<string, Pool> {
+export function formerPools(
+  before: ExpandedDocument,
+  after: ExpandedDocument,
+  successors: ReadonlyMap<string, ReadonlySet<string>>,
+): Map<string, Pool> {
   const unpaired = new Map(before.pools.filter(hasAffinity).map((pool) => [pool.name, pool]))
   const former = new Map<string, Pool>()
   if (unpaired.size === 0) return former
@@ -96,7 +101,15 @@ export function formerPools(before: ExpandedDocument, after: ExpandedDocument): 
     unpaired.delete(old.name)
     former.set(pool.name, old)
   }
-  const pools = after.pools.filter(hasAffinity)
+  const byName = new Map(after.pools.filter(hasAffinity).map((pool) => [pool.name, pool]))
+  for (const [name, heirs] of successors) {
+    const old = unpaired.get(name)
+    const candidates = [...heirs].flatMap((heir) => (former.has(heir) ? [] : (byName.get(heir) ?? [])))
+    const heir = old && candidates.find((pool) => sharesServer(old, pool))
+    if (heir !== undefined) pair(heir, old)
+    unpaired.delete(name)
+  }
+  const pools = [...byName.values()].filter(({ name }) => !former.has(name))
   const arrivals = pools.filter((pool) => !unpaired.has(pool.name) || !sharesServer(unpaired.get(pool.name)!, pool))
   if (arrivals.length > 0) {
     const [oldPlaces, places] = [new Places(before), new Places(after)]
@@ -124,36 +137,6 @@ export function formerPools(before: ExpandedDocument, after: ExpandedDocument): 
   }
   for (const pool of pools) if (!former.has(pool.name)) pair(pool, unpaired.get(pool.name))
   return former
-}
-
-/**
- * For each pool with an inserted cookie, the earlier pools that have become a part of it, as a finished canary does.
- * Such a pool is gone, had the same cookie settings, and shared a route with the pool's earlier version.
- * @param former from `formerPools`
- */
-export function mergedPools(
-  before: ExpandedDocument,
-  after: ExpandedDocument,
-  former: ReadonlyMap<string, Pool>,
-): Map<string, Pool[]> {
-  const merged = new Map<string, Pool[]>()
-  // Most changes remove no pool.
-  if (before.pools.every(({ name }, at) => name === after.pools[at]?.name)) return merged
-  const continued = new Set([...after.pools, ...former.values()].map(({ name }) => name))
-  const gone = before.pools.filter(({ name, persistence }) => persistence?.type === 'cookie' && !continued.has(name))
-  if (gone.length === 0) return merged
-  const places = new Places(before)
-  const successors = new Map([...former].map(([name, old]) => [old.name, name]))
-  const pools = new Map(after.pools.map((pool) => [pool.name, pool]))
-  for (const old of gone) {
-    const neighbours = [...(places.ofPool.get(old.name) ?? [])].flatMap((place) => [...places.poolsAt.get(place)!])
-    for (const name of new Set(neighbours.flatMap((neighbour) => successors.get(neighbour) ?? []))) {
-      const { persistence } = pools.get(name)!
-      if (persistence?.type === 'cookie' && persistence.cookieName === old.persistence!.cookieName)
-        merged.getOrInsert(name, []).push(old)
-    }
-  }
-  return merged
 }
 
 /** Whether a pool of this name is still in one of its places. Routes without hosts are not told apart. */

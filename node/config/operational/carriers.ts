@@ -7,7 +7,7 @@ import { sameValue } from '../values/compare.ts'
 import { fitsDiscoveredName } from '../values/discovered-name.ts'
 import { without, type Fields } from '../values/fields.ts'
 import { isHostName } from '../values/host-name.ts'
-import { isSameListener } from './follow.ts'
+import { hasSameEndpoint, isSameListener } from './follow.ts'
 import { keyOf, listAt, valueAt, withValue, type Path } from './paths.ts'
 import { isLeaving, withoutOwner, type Slot, type State } from './states.ts'
 import { Revision } from '../revision/revision.ts'
@@ -56,12 +56,16 @@ export function withCarrier(
     const before = new Revision(state.document)
     entry = servedPart(subject as SitePolicy, before.expanded, before.next(target).expanded)
   } else if (isLeaving(state)) entry = { ...old, name: freeName(keyOf(old), new Set(entries.map(keyOf))) }
-  else if (list.at(-1) === 'listeners') entry = implicitListeners(target).find((one) => isSameListener(one, old))
+  else if (list.at(-1) === 'listeners') entry = listenerLike(old, implicitListeners(target))
   else if (list.at(-1) === 'overrides') entry = overrideIn(valueAt(target, list.slice(0, -1)) as Fields, keyOf(old))
   if (entry === undefined || entries.some((one) => keyOf(one) === keyOf(entry))) return undefined
   const at = Math.min(state.owner.at(-1) as number, entries.length)
   return { document: withValue(target, list, entries.toSpliced(at, 0, entry)), owner: [...list, at] }
 }
+
+/** A listener's name can go to another address, so its address counts first. */
+const listenerLike = (old: Fields, listeners: readonly Listener[]): Listener | undefined =>
+  listeners.find((one) => hasSameEndpoint(one, old)) ?? listeners.find((one) => isSameListener(one, old))
 
 /** A discovered member is named after its source, which may have been renamed, or have become a single address. */
 function overrideIn({ name: source, address }: Fields, name: string): Fields | undefined {

@@ -5,6 +5,7 @@ import { sameValue } from '../values/compare.ts'
 import { isFields, type Fields } from '../values/fields.ts'
 import { isCarrier, withCarrier } from './carriers.ts'
 import { followSlot, type Followed } from './follow.ts'
+import { heirsOf } from './heirs.ts'
 import { nameAt, valueAt } from './paths.ts'
 import { isSameServer } from './pool-places.ts'
 import {
@@ -25,10 +26,23 @@ const slotName = (document: ConfigurationDocument, { owner, field }: Slot): stri
 
 /** Another server may have got the name of one that is leaving. */
 export function followState(state: State, target: ConfigurationDocument): Followed {
-  const found = followSlot(state.document, state, target)
+  const found = followSlot(state.document, state, target, state.heir)
   if (found.missing > 0 || !isLeaving(state)) return found
   const isSame = isSameServer(valueAt(state.document, state.owner) as Fields, valueAt(target, found.owner) as Fields)
   return isSame ? found : { ...found, owner: found.owner.slice(0, -1), missing: 1 }
+}
+
+/** The states, with one for each entry of `target` that has hosts of its site. */
+export const forEachHeir = (states: readonly State[], target: ConfigurationDocument): State[] =>
+  states.flatMap((state) => {
+    const heirs = state.heir === undefined ? heirsOf(state.document, state.owner, target) : []
+    return heirs.length === 0 ? state : heirs.map((heir) => ({ ...state, heir }))
+  })
+
+/** Of the states of joined sites, the stricter one stays, and then the later one. */
+function outranks(a: StateMark, b: StateMark): boolean {
+  const strictness = ({ state }: StateMark): number => (state === undefined ? 0 : state === 'drain' ? 1 : 2)
+  return (strictness(a) - strictness(b) || a.sinceEpochMs - b.sinceEpochMs) > 0
 }
 
 /** The slot of a state in another document; undefined if that lacks its owner. */
@@ -61,12 +75,21 @@ export function markAt(
 export function withStates(target: ConfigurationDocument, states: readonly State[]): ConfigurationDocument {
   let document = target
   const marks = new Map<string, StateMark>()
-  for (const state of states.toSorted(byPosition)) {
+  /** What `target` has in the slots that a state of a site has taken. */
+  const replaced = new Map<string, Fields | undefined>()
+  for (const state of forEachHeir(states, target).toSorted(byPosition)) {
     const { owner, field, missing } = followState(state, document)
     const isFound = missing === 0
     const placed = isFound ? { document, owner } : missing === 1 ? withCarrier(document, owner, state) : undefined
     if (placed === undefined) continue
     const slot = { owner: placed.owner, field }
+    const name = slotName(placed.document, slot)
+    if (state.heir !== undefined && replaced.has(name)) {
+      if (!outranks(state.mark, marks.get(name)!)) continue
+      document = withSettings(document, slot, updatedSettings(state, replaced.get(name)))
+      marks.set(name, markAt(document, slot, state.mark, replaced.get(name)))
+      continue
+    }
     const own = isFound ? settingsAt(document, slot) : undefined
     // A client that has read the active document sends the state back with it.
     const isEchoed = sameValue(own, state.settings)
@@ -75,8 +98,8 @@ export function withStates(target: ConfigurationDocument, states: readonly State
     const declared = isEchoed ? state.declared : own
     if (state.mark.state === undefined && !isEchoed && !sameValue(declared ?? {}, state.declared ?? {})) continue
     if (!isEchoed) document = withSettings(placed.document, slot, updatedSettings(state, declared))
-    const mark = markAt(document, slot, state.mark, declared)
-    marks.set(mark.name, mark)
+    marks.set(name, markAt(document, slot, state.mark, declared))
+    replaced.set(name, declared)
   }
   return withMarks(document, [...marks.values()])
 }

@@ -3,6 +3,7 @@ import type { ConfigurationDocument } from '../schema/document.ts'
 import { serverKey } from '../schema/effective.ts'
 import { sameValue } from '../values/compare.ts'
 import type { Fields } from '../values/fields.ts'
+import { heirsOf } from './heirs.ts'
 import { keyOf, listAt, valueAt, type Path } from './paths.ts'
 import { isSameServer, placeAt, placeOfField, placesOfSite, poolPlaces, type PoolPlace } from './pool-places.ts'
 import { sharePlace } from '../values/listener-address.ts'
@@ -31,7 +32,9 @@ const likenesses: Readonly<Record<string, Likeness>> = {
   sites: (a, b) => 'hosts' in a && new Set(a['hosts'] as string[]).isSubsetOf(new Set(b['hosts'] as string[])),
 }
 
-export const isSameListener: Likeness = (a, b) => keyOf(a) === keyOf(b) || likenesses['listeners']!(a, b)
+export const hasSameEndpoint: Likeness = likenesses['listeners']!
+
+export const isSameListener: Likeness = (a, b) => keyOf(a) === keyOf(b) || hasSameEndpoint(a, b)
 
 /** The index in `news` of `olds[at]`, or -1. An entry goes by its name, but a member goes with its server. */
 function counterpart(list: string, olds: readonly Fields[], at: number, news: readonly Fields[]): number {
@@ -47,10 +50,13 @@ function counterpart(list: string, olds: readonly Fields[], at: number, news: re
   return olds.some((one) => isAlike(one, news[named]!)) ? -1 : named
 }
 
-/** The path in `to` for a path in `from`. It ends at the first list that lacks its entry. */
-export function follow(from: object, path: Path, to: object): Path {
-  const result: Path[number][] = []
-  for (const [depth, step] of path.entries()) {
+/**
+ * The path in `to` for a path in `from`. It ends at the first list that lacks its entry.
+ * @param start its first steps, where they are known
+ */
+export function follow(from: object, path: Path, to: object, start: Path = []): Path {
+  const result: Path[number][] = [...start]
+  for (const [depth, step] of path.entries().drop(start.length)) {
     const list = path.slice(0, depth)
     const next =
       typeof step === 'string' ? step : counterpart(String(list.at(-1)), listAt(from, list), step, listAt(to, result))
@@ -66,11 +72,20 @@ export interface Followed extends Slot {
   readonly missing: number
 }
 
-/** Follows a slot also when its pool moves between `pools` and a site. */
-export function followSlot(from: ConfigurationDocument, { owner, field }: Slot, to: ConfigurationDocument): Followed {
+/**
+ * Follows a slot also when its pool moves between `pools` and a site.
+ * @param heir one of the slot's `heirsOf`. Default: the first
+ */
+export function followSlot(
+  from: ConfigurationDocument,
+  { owner, field }: Slot,
+  to: ConfigurationDocument,
+  heir: string | undefined = heirsOf(from, owner, to)[0],
+): Followed {
+  const site: Path = heir === undefined ? [] : ['sites', to.sites!.findIndex(({ name }) => name === heir)]
   const { place, rest } = placeOfField(from, owner, field) ?? {}
   if (place === undefined || rest === undefined) {
-    const path = follow(from, owner, to)
+    const path = follow(from, owner, to, site)
     return { owner: path, field, missing: owner.length - path.length }
   }
   const within = (next: PoolPlace | undefined): Followed => {
@@ -82,26 +97,29 @@ export function followSlot(from: ConfigurationDocument, { owner, field }: Slot, 
       missing: rest.length - steps.length,
     }
   }
-  const found = within(counterpartOfPool(from, place, to))
+  const found = within(counterpartOfPool(from, place, to, site))
   if (found.missing === 0 || rest[0] !== 'members') return found
-  const sibling = newHomeInSite(from, place, valueAt(place, rest.slice(0, 2)) as Fields, to)
+  const sibling = newHomeInSite(from, place, valueAt(place, rest.slice(0, 2)) as Fields, to, site)
   return sibling === undefined ? found : within(sibling)
 }
 
-/** A pool goes by its name, then by its place in a renamed site, and then by its servers. */
+/** A pool goes by its place in the entry that has its hosts. Otherwise by its name, its place, and then its servers. */
 function counterpartOfPool(
   from: ConfigurationDocument,
   old: PoolPlace,
   to: ConfigurationDocument,
+  site: Path,
 ): PoolPlace | undefined {
-  const path = follow(from, old.path, to)
+  const path = follow(from, old.path, to, site)
   const inPlace = path.length === old.path.length ? placeAt(to, path) : undefined
-  if (inPlace?.name === old.name) return inPlace
-  const named = poolPlaces(to).find(({ name }) => name === old.name)
+  if (inPlace !== undefined && (site.length > 0 || inPlace.name === old.name)) return inPlace
+  // Another entry's pool can have got the name.
+  const isOwn = ({ path: [list, index] }: PoolPlace): boolean => list === 'pools' || index === (site[1] ?? index)
+  const named = poolPlaces(to).find((one) => one.name === old.name && isOwn(one))
   if (named !== undefined) return named
   const names = new Set(poolPlaces(from).map(({ name }) => name))
   return [...(inPlace === undefined ? [] : [inPlace]), ...poolPlaces(to)].find(
-    (one) => !names.has(one.name) && likenesses['pools']!(old, one),
+    (one) => !names.has(one.name) && isOwn(one) && likenesses['pools']!(old, one),
   )
 }
 
@@ -111,12 +129,12 @@ function newHomeInSite(
   old: PoolPlace,
   server: Fields,
   to: ConfigurationDocument,
+  site: Path,
 ): PoolPlace | undefined {
-  const [, index] = old.path[0] === 'sites' ? follow(from, old.path.slice(0, 2), to) : []
+  const [, index] = old.path[0] === 'sites' ? follow(from, old.path.slice(0, 2), to, site) : []
   if (index === undefined) return undefined
   const hasServer = ({ members }: PoolPlace): boolean => members.some((one) => isSameServer(one, server))
   const former = placesOfSite(from, old.path[1] as number).filter(hasServer)
-  return placesOfSite(to, index as number).find(
-    (one) => hasServer(one) && !former.some(({ name }) => name === one.name),
-  )
+  const continued = new Set(former.map(({ path }) => follow(from, path, to, ['sites', index]).join()))
+  return placesOfSite(to, index as number).find((one) => hasServer(one) && !continued.has(one.path.join()))
 }

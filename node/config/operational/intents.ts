@@ -4,14 +4,13 @@ import type { StateMark } from '../schema/operational-state.ts'
 import { sameValue } from '../values/compare.ts'
 import { isFields, type Fields } from '../values/fields.ts'
 import { isCarrier } from './carriers.ts'
-import { followState, markAt, slotIn, withStates } from './carry.ts'
+import { followState, forEachHeir, markAt, slotIn, withStates } from './carry.ts'
 import { followSlot } from './follow.ts'
-import { listAt } from './paths.ts'
-import { isSameServer } from './pool-places.ts'
 import { findSlots, hasDefault, kindOf, switchOf, switchPath, type SlotValue } from './slots.ts'
 import {
   declaredDocument,
   isOfMember,
+  isOutOfService,
   settingOf,
   settingsAt,
   statesOf,
@@ -80,7 +79,7 @@ function unopposedStates(
   origin: ConfigurationDocument,
   explicit: ReadonlySet<string>,
 ): State[] {
-  const states = statesOf(origin)
+  const states = forEachHeir(statesOf(origin), file)
   if (states.length === 0) return []
   const bySlot = statesBySlot(states, file)
   const opposing = findSlots(file, (slot) => {
@@ -94,20 +93,19 @@ function unopposedStates(
       switchOf(state.declared?.[settingOf(slot.field)]) === false
     )
   })
-  const ended = new Set(opposing.map((slot) => bySlot.get(idOf(slot))))
-  return states.filter((state) => !ended.has(state))
+  if (opposing.length === 0) return states
+  const ended = new Set(opposing.map(idOf))
+  return states.filter((state) => {
+    const slot = slotIn(file, state)
+    return slot === undefined || !ended.has(idOf(slot))
+  })
 }
 
-/**
- * A server that a file omits drains on until its deadline. One that was leaving already then stays until a file brings
- * its pool a new server, so that the deadline causes no drift.
- */
+/** A server that a file omits drains on until its deadline. */
 function withOmittedServer(state: State, file: ConfigurationDocument, nowEpochMs: number = 0): State | [] {
-  const { owner: list, missing } = followState(state, file)
-  if (!isOfMember(state) || missing !== 1) return state
-  if (Date.parse(String(state.settings['disableAt'])) > nowEpochMs) return { ...state, declared: undefined }
-  const known = listAt(state.document, state.owner.slice(0, -1))
-  return listAt(file, list).every((one) => known.some((other) => isSameServer(one, other))) ? state : []
+  if (!isOfMember(state) || followState(state, file).missing !== 1) return state
+  if (isOutOfService(state, nowEpochMs)) return []
+  return state.settings['disableAt'] === undefined ? state : { ...state, declared: undefined }
 }
 
 /** Removes the listeners that were declared only for a state which an edit has ended. */
@@ -122,7 +120,7 @@ function withoutSpareListeners(draft: ConfigurationDocument, origin: Configurati
 }
 
 function marksAfterEdit(draft: ConfigurationDocument, origin: ConfigurationDocument, edit: Edit): StateMark[] {
-  const bySlot = statesBySlot(statesOf(origin), draft)
+  const bySlot = statesBySlot(forEachHeir(statesOf(origin), draft), draft)
   const slots = findSlots(draft, (slot) => kindOf(slot) !== undefined || (bySlot.size > 0 && bySlot.has(idOf(slot))))
   return slots.flatMap((slot) => {
     const [old, settings, state] = [bySlot.get(idOf(slot)), settingsAt(draft, slot), kindOf(slot)]

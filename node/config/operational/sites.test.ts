@@ -5,6 +5,7 @@ import { mergeDocuments } from '../change/rebase.ts'
 import { withExpandedEdits } from '../expansion/write-back.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { validateInput } from '../typed.ts'
+import { withoutEndedDrains } from './ended-drains.ts'
 import { withIntent } from './intents.ts'
 import { pathOf, withValue } from './paths.ts'
 import { declaredDocument } from './states.ts'
@@ -118,7 +119,10 @@ const servedAt = (document: ConfigurationDocument, nowEpochMs: number) =>
 
 test('a replaced server drains through a file without it, is not exported, and is gone after its deadline', (t) => {
   t.deepEqual(declaredDocument(switched), valid(nextFile))
-  for (const nowEpochMs of [before, after]) t.deepEqual(apply(switched, nextFile, nowEpochMs), switched)
+  t.deepEqual(apply(switched, nextFile, before), switched)
+  t.deepEqual(apply(switched, nextFile, after), valid(nextFile))
+  t.is(withoutEndedDrains(switched, before), switched)
+  t.deepEqual(withoutEndedDrains(switched, after), valid(nextFile))
   t.deepEqual(apply(switched, switched), switched)
   t.deepEqual(servedAt(switched, before), ['10.0.0.1 drain', '10.0.0.2 enabled', '10.0.0.4 enabled'])
   t.deepEqual(servedAt(switched, after), ['10.0.0.2 enabled', '10.0.0.4 enabled'])
@@ -147,6 +151,7 @@ test('a replaced server returns to service with a file or a rollback that lists 
 test('a server that is only drained with a deadline stays declared, and counts as disabled after it', (t) => {
   const active = store(start, withShop({ servers: [leaving, b] }))
   t.deepEqual(declaredDocument(active), start)
+  t.is(withoutEndedDrains(active, after), active)
   t.deepEqual(servedAt(active, after), ['10.0.0.1 disabled', '10.0.0.2 enabled'])
   t.deepEqual(declaredDocument(apply(active, nextFile, before)), valid(nextFile))
   t.is(servedAt(apply(active, nextFile, before), before)[0], '10.0.0.1 drain')
@@ -160,4 +165,58 @@ test('changes of different servers of a site are merged, and conflict with the s
   t.deepEqual(conflicts({ servers: [{ ...a, weight: 3 }, b] }), ['pools/shop'])
   t.deepEqual(conflicts({ balance: 'least-connections' }), ['pools/shop'])
   t.notDeepEqual(mergeDocuments(start, weighed, inRoutes).conflicts, [])
+})
+
+const entries = (...list: [name: string, hosts: string, fields?: object][]) => ({
+  sites: list.map(([name, hosts, fields]) => ({ ...shop, name, hosts: hosts.split(' '), ...fields })),
+})
+const joined = entries(['shop', 'shop.test blog.test'])
+const split = entries(['blog', 'blog.test'], ['shop', 'shop.test'])
+
+for (const [name, value] of [
+  ['pools/shop/members/web1/state', 'drain'],
+  ['pools/shop-api/members/web1/state', 'disabled'],
+  ['pools/shop-next/members/web3/state', 'drain'],
+  ['pools/shop/maintenance', { enabled: true }],
+  ['sites/shop/maintenance', {}],
+] as const) {
+  const ofBlog = name.replace('shop', 'blog')
+
+  test(`bug: ${name} goes to both halves of a split site, and is one state again after a join`, (t) => {
+    const active = edit(valid(joined), name, value)
+    const halves = apply(active, split)
+    t.deepEqual([marks(halves), declaredDocument(halves)], [[ofBlog, name], valid(split)])
+    t.deepEqual(apply(halves, joined), active)
+    t.deepEqual(marks(apply(edit(valid(split), ofBlog, value), joined)), [name])
+  })
+
+  test(`bug: ${name} stays with its hosts when two sites swap their names`, (t) => {
+    const swapped = entries(['shop', 'blog.test'], ['blog', 'shop.test'])
+    t.deepEqual(marks(apply(edit(valid(split), name, value), swapped)), [ofBlog])
+  })
+}
+
+test('a file can end a drain in one half of a split, and a join keeps the stricter of two states', (t) => {
+  const state = 'pools/shop/members/web1/state'
+  const ended = entries(['blog', 'blog.test', { servers: [{ ...a, state: 'enabled' }, b] }], ['shop', 'shop.test'])
+  t.deepEqual(marks(apply(edit(valid(joined), state, 'drain'), ended)), [state])
+  const both = edit(edit(valid(split), state, 'disabled'), state.replace('shop', 'blog'), 'drain')
+  const result = apply(both, joined)
+  t.deepEqual([servers(expandedOf(result))[0], declaredDocument(result)], ['10.0.0.1 disabled', valid(joined)])
+})
+
+test('a replaced server drains on in both halves of a split site', (t) => {
+  const withServers = (list: object[]) => entries(['shop', 'shop.test blog.test', { servers: list }])
+  const active = store(valid(joined), withServers([leaving, b, d]), { retiresServers: true })
+  const next = entries(['blog', 'blog.test', { servers: [b, d] }], ['shop', 'shop.test', { servers: [b, d] }])
+  const halves = apply(active, next, before)
+  t.deepEqual(marks(halves), ['pools/blog/members/web1/state', 'pools/shop/members/web1/state'])
+  t.deepEqual(withoutEndedDrains(halves, after), valid(next))
+})
+
+test('bug: a disabled listener of a site stays on its address when a new site comes first', (t) => {
+  const at = (address: string) => ({ listen: [{ address }] })
+  const active = edit(valid(entries(['shop', 'shop.test', at('10.1.0.1')])), 'listeners/http/enabled', false)
+  const next = apply(active, entries(['blog', 'blog.test', at('10.1.0.2')], ['shop', 'shop.test', at('10.1.0.1')]))
+  t.like(next.listeners, [{ address: '10.1.0.1', enabled: false }])
 })

@@ -21,6 +21,8 @@ export interface State extends Slot {
   readonly settings: Fields
   /** The same without the state. Undefined: the owner exists only for the state. */
   readonly declared: Fields | undefined
+  /** The name of the entry that it goes to, if its site is split. */
+  readonly heir?: string
 }
 
 /** A drain's deadline is a part of its state. */
@@ -36,6 +38,10 @@ export const isOfSite = ({ owner, field }: Slot): boolean =>
 
 /** Whether a state is that of a server which is no longer declared, and stays only to drain. */
 export const isLeaving = (state: State): boolean => state.declared === undefined && isOfMember(state)
+
+/** Whether a member is disabled, or its drain is past its deadline. */
+export const isOutOfService = ({ settings }: State, nowEpochMs: number): boolean =>
+  settings['state'] === 'disabled' || Date.parse(String(settings['disableAt'])) <= nowEpochMs
 
 /** Those fields of the owner that belong to the slot. */
 export function settingsAt(document: object, { owner, field }: Slot): Fields {

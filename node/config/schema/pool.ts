@@ -79,13 +79,6 @@ export type ExpandedMember = Member & {
   readonly hostName?: string
   readonly identity?: MemberIdentity
   readonly persistenceName?: string
-  readonly mergedCookie?: MergedCookie
-}
-/** The inserted cookie that a member had in a pool that was merged into its own: its name, and the names in its value. */
-export interface MergedCookie {
-  readonly name: string
-  readonly pool: string
-  readonly member: string
 }
 /** Mutual TLS that a discovery source sets for a member. It applies even if the pool has no `tls`. */
 export interface MemberIdentity {

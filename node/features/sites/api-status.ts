@@ -12,17 +12,34 @@ import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { HostParameter } from './api-schemas.ts'
 import { SiteCertificate, SiteStatus, SiteTraffic, TrafficRange } from './api-status-schemas.ts'
 import { siteMessages } from './messages/en.ts'
+import type { Listener } from '../../config/schema/document.ts'
+import { ordersOf } from '../../config/schema/acme-orders.ts'
+import { standInsAmong } from '../../traffic/certificates/acme-origin.ts'
+import { sealerOf } from '../../traffic/certificates/seal.ts'
 import { type Selection, selectionOf, storeOf } from '../../traffic/certificates/selection.ts'
 import { SiteTrafficService } from './service/traffic.ts'
 import { siteOf } from './site.ts'
 
 const Query = ClosedObject({ range: Type.Optional(TrafficRange) })
 
+/** What the handshakes of a listener select, with the certificates that stand in for its orders. */
+function selectionsIn(context: RouteOptions['context']): (tls: NonNullable<Listener['tls']>) => Steps<Selection> {
+  const { certificates, active } = context.state()
+  const [store, orders] = [storeOf(certificates), ordersOf(active.expanded)]
+  const standIns = standInsAmong(certificates, sealerOf(context.directory))
+  return function* (tls) {
+    const select = yield* selectionOf(tls, store)
+    const listed = new Set(tls.certificates)
+    const own = orders.filter(({ name }) => listed.has(name))
+    const needed = standIns.neededFor(own, (host) => select(host) !== undefined)
+    return needed.length === 0 ? select : yield* selectionOf({ ...tls, certificates: [...listed, ...needed] }, store)
+  }
+}
+
 function* statusOfSites(context: RouteOptions['context']): Steps<SiteStatus[]> {
   const state = context.state()
-  const { certificates } = state
   const document = state.active.expanded
-  const store = storeOf(certificates)
+  const servedSelection = selectionsIn(context)
   const traffic = context.services.get(SiteTrafficService)
   const selections = new Map<string, Selection>()
   const found: SiteStatus[] = []
@@ -31,7 +48,7 @@ function* statusOfSites(context: RouteOptions['context']): Steps<SiteStatus[]> {
     let certificate: SiteStatus['certificate']
     for (const { name, tls } of listeners) {
       if (tls === undefined) continue
-      if (!selections.has(name)) selections.set(name, yield* selectionOf(tls, store))
+      if (!selections.has(name)) selections.set(name, yield* servedSelection(tls))
       const stored = state.certificate(selections.get(name)!(host) ?? '')
       const view = stored && viewOf(stored, new Map())
       if (view !== undefined && view.notAfterEpochMs < (certificate?.notAfterEpochMs ?? Infinity))
@@ -85,11 +102,11 @@ export function siteStatusRoutes(app: FastifyInstance, { context }: RouteOptions
       const state = context.state()
       const site = siteOf(state.active.expanded, host)
       if (site === undefined) return problem(reply, 'not-found', siteMessages.noSite({ host }))
-      const store = storeOf(state.certificates)
+      const servedSelection = selectionsIn(context)
       const found: SiteCertificate[] = []
       for (const { name, tls } of state.active.expanded.listeners) {
         if (tls === undefined || !site.listeners.some((listener) => listener.name === name)) continue
-        const select = await inSlices(selectionOf(tls, store))
+        const select = await inSlices(servedSelection(tls))
         const stored = state.certificate(select(site.host) ?? '')
         if (stored === undefined) found.push({ listener: name, certificate: null })
         else {

@@ -2,6 +2,7 @@
  * Connects a node's session table to the cluster. Committed entries are written to the table, and local ones are
  * replicated. The replicated state has no clock, so the leader proposes the deletion of expired entries.
  */
+import { hostScopesOf, scopeNamesIn } from '../../config/change/persistence-names.ts'
 import type { ClusterState } from '../machine/state.ts'
 import { persistenceNamesOf } from '../persistence-names.ts'
 import type { SessionKeeper, SessionTableCounters, SessionUpdate } from './keeper.ts'
@@ -104,15 +105,17 @@ export class ClusterSessions {
     if (keeper === undefined || this.#refill !== 0 || !this.#options.leads()) return
     const state = this.#options.state()
     // Use the replicated configuration: the local table's may be older than an entry, which would then look orphaned.
-    const types = new Map<string, string>()
+    const used = new Set<string>()
     const names = persistenceNamesOf(state)
     for (const { name, persistence } of state.active.expanded.pools) {
-      if (persistence !== undefined) types.set(names.get(name) ?? name, persistence.type)
-      if (persistence?.group !== undefined) types.set(`@${persistence.group}`, persistence.type)
+      if (persistence === undefined) continue
+      for (const scope of [names.get(name) ?? name, ...scopeNamesIn(hostScopesOf(names).get(name))])
+        used.add(`${scope}/${persistence.type}`)
+      if (persistence.group !== undefined) used.add(`@${persistence.group}/${persistence.type}`)
     }
     const orphaned = (key: string): boolean => {
       const parsed = parseEntryKey(key)
-      return parsed === undefined || types.get(parsed.pool) !== parsed.type
+      return parsed === undefined || !used.has(`${parsed.pool}/${parsed.type}`)
     }
     const surplus = keeper.fullPools.length === 0 ? 0 : Math.min(maxSlots, state.sessionCount - keeper.size)
     const slots = Math.max(slice, Math.ceil(state.sessionCount / 300), surplus)

@@ -23,11 +23,11 @@ import { readUpdates, removedMember, type SessionUpdateRecord } from './updates.
 
 export type { SessionUpdate }
 
-/** A pool or persistence group that uses the table. A `slot` is the index of a pool or member in shared memory. */
+/** A pool's scope or a persistence group that uses the table. A `slot` is the number that the table has for it or its member. */
 export interface KeptPool {
   /** As entries have it. */
   readonly name: string
-  /** Set if the configuration has another name for it. */
+  /** The pool that has it, which may have several. */
   readonly configuredName?: string
   readonly slot: number
   readonly type: EntryType
@@ -298,11 +298,11 @@ export class SessionKeeper {
   get counters(): SessionTableCounters {
     let busyTotal = 0
     for (let worker = 0; worker < this.#options.workers; worker++) busyTotal += this.#table.dropped(worker)
+    const counts = new Map<string, number>()
+    for (const { name, configuredName = name, slot } of this.#byName.values())
+      counts.set(configuredName, (counts.get(configuredName) ?? 0) + this.#table.entriesOf(slot))
     return {
-      pools: [...this.#byName.values()].map(({ name, configuredName = name, slot }) => ({
-        pool: configuredName,
-        entries: this.#table.entriesOf(slot),
-      })),
+      pools: [...counts].map(([pool, entries]) => ({ pool, entries })),
       evictedTotal: this.#table.evicted,
       fullTotal: this.#table.refused,
       busyTotal,

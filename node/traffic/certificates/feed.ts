@@ -16,6 +16,7 @@ import type { Log } from '../../observe/node-log/log.ts'
 import type { AuthorityMaterial, KeyPairMaterial, TlsMaterial } from '../proxy/tls/material.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { originOf, standInsAmong } from './acme-origin.ts'
 import { ocspFactsOf } from './ocsp.ts'
 import { describeSome, expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
@@ -192,7 +193,8 @@ export class CertificateFeed {
     const isSame = last?.certificates === certificates && last.document.listeners === document.listeners
     if (last !== undefined && (last.atMs === Infinity || (isSame && this.#nowMs() - last.atMs < expiryEveryMs))) return
     const next = (this.#uncoveredOf = { certificates, document, atMs: Infinity })
-    void inSlices(this.uncovered.update(document, certificates, this.#nowMs()))
+    const standIns = standInsAmong(certificates, this.#options.sealer)
+    void inSlices(this.uncovered.update(document, certificates, this.#nowMs(), standIns))
       .catch((error: Error) =>
         this.#options.log('error', 'hosts were not checked for certificates', { error: error.message }),
       )
@@ -240,9 +242,17 @@ export class CertificateFeed {
     return { keyPairs, authorities, ticketKeys: opened?.length === ticketKeyBytes ? opened : undefined }
   }
 
-  #open({ name, chain, sealedKey, ocspResponse }: Extract<StoredCertificate, { kind: 'key-pair' }>): OpenedPair {
-    const key = this.#options.sealer?.open({ keyPair: name }, sealedKey)
-    const material = key && { name, chain, key: Buffer.from(key).toString() }
+  #open(stored: Extract<StoredCertificate, { kind: 'key-pair' }>): OpenedPair {
+    const { name, chain, sealedKey, ocspResponse } = stored
+    const { sealer } = this.#options
+    const key = sealer?.open({ keyPair: name }, sealedKey)
+    const origin = sealer && originOf(stored, sealer)
+    const material = key && {
+      name,
+      chain,
+      key: Buffer.from(key).toString(),
+      ...(origin && { directory: origin.directory }),
+    }
     const staleEpochMs =
       ocspResponse.length === 0 ? -Infinity : (ocspFactsOf(ocspResponse)?.nextUpdateEpochMs ?? Infinity)
     // An old response is worse than none: clients refuse it.

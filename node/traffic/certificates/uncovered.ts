@@ -1,10 +1,12 @@
 /** Watches for the hosts of TLS listeners that have no valid certificate. */
 import { isIP } from 'node:net'
 import type { Steps } from '../../base/slices/steps.ts'
+import { ordersOf, type Order } from '../../config/schema/acme-orders.ts'
 import type { EffectiveDocument, Listener } from '../../config/schema/document.ts'
 import { routeHostsCovering, wildcardOf } from '../../config/values/host-patterns.ts'
 import type { UncoveredHost } from '../../observe/findings/finding.ts'
 import type { StoredCertificate } from '../../state/types.ts'
+import { StandIns } from '../proxy/tls/stand-ins.ts'
 import { servedHosts, validSelectionOf } from './hosts.ts'
 import { selectionOf, storeOf, type KeyPairs } from './selection.ts'
 
@@ -18,15 +20,21 @@ export class UncoveredHosts {
   #waitingSinceMs = new Map<string, number>();
 
   /** @param nowMs monotonic */
-  *update(document: EffectiveDocument, certificates: readonly StoredCertificate[], nowMs: number): Steps {
+  *update(
+    document: EffectiveDocument,
+    certificates: readonly StoredCertificate[],
+    nowMs: number,
+    standIns: StandIns = new StandIns(),
+  ): Steps {
     const store = storeOf(certificates)
-    const orders = new Map(document.acme?.certificates.map(({ name, hosts }) => [name, hosts]))
+    const orders = new Map(ordersOf(document).map((order) => [order.name, order]))
     const byListener = new Map<string, UncoveredHost[]>()
     const waiting = new Map<string, number>()
     for (const listener of document.listeners)
       for (const uncovered of yield* uncoveredOn(listener, store, orders)) {
         const key = `${listener.name} ${uncovered.host}`
         if (uncovered.order !== undefined) {
+          if (standIns.find(orders.get(uncovered.order)!, uncovered.host) !== undefined) continue
           waiting.set(key, this.#waitingSinceMs.get(key) ?? nowMs)
           if (nowMs - waiting.get(key)! < orderGraceMs) continue
         }
@@ -40,7 +48,7 @@ export class UncoveredHosts {
 function* uncoveredOn(
   { tls, protocol, pool, routes, managedBy }: Listener,
   store: Required<KeyPairs>,
-  orders: ReadonlyMap<string, readonly string[]>,
+  orders: ReadonlyMap<string, Order>,
 ): Steps<UncoveredHost[]> {
   // A controller reports the certificates of its hosts in Kubernetes, where a host may be meant for HTTP only.
   if (tls === undefined || (protocol !== 'https' && protocol !== 'tcp') || managedBy !== undefined) return []
@@ -49,7 +57,7 @@ function* uncoveredOn(
   const ordered = new Map<string, string>()
   const names = new Set<string>()
   for (const name of tls.certificates) {
-    for (const host of orders.get(name) ?? []) ordered.set(host.toLowerCase(), name)
+    for (const host of orders.get(name)?.hosts ?? []) ordered.set(host, name)
     for (const host of store.hostsOf(name) ?? []) names.add(host)
     yield
   }

@@ -17,6 +17,7 @@ const notable = new Set<Effect['kind']>([
   'vip-without-interface',
   'managed-removed',
   'server-enabled',
+  'state-extended',
   'requests-admitted',
   'route-shadowed',
   'risky-setting',

@@ -7,6 +7,7 @@ import type { Static } from 'typebox'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { type Message, MessageError, coded, textOf } from '../../../../messages/message.ts'
+import { isSticky } from '../../../config/schema/sticky.ts'
 import { persistenceNamesOf } from '../../../state/persistence-names.ts'
 import { EntryNames } from '../../../state/sessions/entry-names.ts'
 import { parseEntryKey } from '../../../state/sessions/keys.ts'
@@ -135,15 +136,22 @@ function matcher(context: NodeContext, filter: Filter, reply: FastifyReply): Mat
   if (pool === undefined && value !== undefined) return refuse('value', apiMessages.needsPool())
   const table = context.sessionTable()
   const keyIn = (name: string): string | undefined => (value === undefined ? undefined : table?.keyOfValue(name, value))
-  const names = new EntryNames(persistenceNamesOf(context.state()))
-  const storedPool = pool === undefined ? undefined : names.storedPool(pool)
-  const storedMember = member === undefined ? undefined : names.storedMember(pool!, member)
-  if (value !== undefined && keyIn(storedPool!) === undefined) return refuse('pool', apiMessages.noPersistence())
-  const inPool = entryMatcher(filter, storedPool, storedMember, keyIn(storedPool!))
-  const group = pool === undefined ? undefined : table?.groupOf(pool, member)
-  if (group === undefined) return inPool
-  const inGroup = entryMatcher(filter, group.pool, group.member, keyIn(group.pool))
-  return (update) => inPool(update) || inGroup(update)
+  if (pool === undefined) return entryMatcher(filter)
+  const names = entryNamesOf(context.state())
+  const scopes = names.storedPools(pool)
+  if (value !== undefined && scopes.some((name) => keyIn(name) === undefined))
+    return refuse('pool', apiMessages.noPersistence())
+  const matchers = scopes.map((name) =>
+    entryMatcher(filter, name, member === undefined ? undefined : names.storedMember(name, member), keyIn(name)),
+  )
+  const group = table?.groupOf(pool, member)
+  if (group !== undefined) matchers.push(entryMatcher(filter, group.pool, group.member, keyIn(group.pool)))
+  return (update) => matchers.some((matches) => matches(update))
+}
+
+function entryNamesOf(state: ReturnType<NodeContext['state']>): EntryNames {
+  const pools = state.active.expanded.pools.filter(isSticky).map(({ name }) => name)
+  return new EntryNames(persistenceNamesOf(state), pools)
 }
 
 /** @param exact the whole key of the one wanted entry */
@@ -165,7 +173,7 @@ function entryMatcher({ client, key }: Filter, pool?: string, member?: string, e
 async function page(context: NodeContext, matches: Matches, after: number, limit: number): Promise<Page> {
   const state = context.state()
   const table = context.sessionTable()
-  const names = new EntryNames(persistenceNamesOf(state))
+  const names = entryNamesOf(state)
   const entries: SessionEntryView[] = []
   let from = after
   while (from >= 0 && entries.length < limit) {
@@ -192,7 +200,7 @@ function view(
     pool,
     type: parsed?.type ?? '',
     client: parsed?.text ?? key,
-    member: isOwn ? names.configuredMember(pool, member.slice(parsed.pool.length + 1)) : member,
+    member: isOwn ? names.configuredMember(parsed.pool, member.slice(parsed.pool.length + 1)) : member,
     remainingMs: table?.remainingMs(key) ?? null,
   }
 }

@@ -13,6 +13,7 @@ export const effectKinds = [
   'pool-empty',
   'pool-down',
   'server-enabled',
+  'state-extended',
   'route-shadowed',
   'risky-setting',
   'limit-unreachable',

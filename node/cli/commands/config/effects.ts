@@ -10,6 +10,7 @@ const notable: ReadonlySet<Effect['kind']> = new Set([
   'vip-without-interface',
   'managed-removed',
   'server-enabled',
+  'state-extended',
   'route-shadowed',
   'risky-setting',
   'access-widened',

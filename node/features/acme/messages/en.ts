@@ -35,6 +35,7 @@ export const acmeMessages = defineMessages('acme', {
   scheduleForbidden: 'only administrators can change `acme.accounts` and `acme.dnsProviders`',
   notManaged: 'There is no managed certificate named "{{name}}".',
   renewalRequested: 'renewal of certificate {{name}} requested',
+  copied: 'copied from {{name}}, because its hosts now belong to another order',
   issued: 'issued by ACME for {{host}} with account {{account}}, valid until {{day}}',
 
   // Orders.

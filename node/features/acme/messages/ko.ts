@@ -33,6 +33,7 @@ export const acme: Translation<typeof acmeMessages> = {
   scheduleForbidden: '`acme.accounts`와 `acme.dnsProviders`는 관리자만 변경할 수 있습니다.',
   notManaged: '"{{name}}" 자동 관리 인증서가 없습니다.',
   renewalRequested: '인증서 {{name}} 갱신 요청',
+  copied: '호스트가 다른 주문에 속하게 되어 {{name}}에서 복사함',
   issued: '계정 {{account}}(으)로 {{host}}에 대해 ACME 발급, {{day}}까지 유효',
   uploaded:
     '같은 이름으로 업로드한 인증서를 유지합니다. 교체하려면 지금 갱신하세요(haechi acme renew {{name}}). 둘 다 유지하려면 주문에 다른 이름을 지정하세요(사이트에서는 `acme.name`).',

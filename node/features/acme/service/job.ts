@@ -9,6 +9,7 @@ import type { AcmeRecords, CertificateRecord } from './records.ts'
 import { isAriDue, requestAri } from './renewal-info.ts'
 import { backoffMs, resetBackoff, standingOf, type Standing } from './schedule.ts'
 import type { Session } from './session.ts'
+import { adoptCertificate } from './succession.ts'
 import { failure } from './protocol/failures.ts'
 
 /** Whether `runJob` has anything to do. `plan` is undefined for a certificate that has left the configuration. */
@@ -40,6 +41,8 @@ export async function runJob(session: Session, plan: Plan | undefined, accounts:
   const standing = (): Standing => standingOf(plan!, records, nowEpochMs())
   if (plan === undefined || isOrderObsolete(plan, standing()))
     await session.save({ order: undefined, failure: undefined })
+  const mayAdopt = session.record.order === undefined && session.record.requestedFor === undefined
+  if (plan !== undefined && mayAdopt && standing().isDue) await adoptCertificate(environment, plan)
   if (plan !== undefined && isOrderDue(standing(), nowEpochMs())) {
     const { order } = session.record
     // The orders of earlier releases have no start time.

@@ -4,7 +4,8 @@ import { Accounts } from './accounts.ts'
 import { hasWork, runJob } from './job.ts'
 import { plansOf, type Plan } from './plan.ts'
 import { Rotation } from './rotation.ts'
-import { commitRecords, Interrupted, Session, type Environment } from './session.ts'
+import { commit, commitRecords, Interrupted, Session, type Environment } from './session.ts'
+import { supersededCertificate } from './succession.ts'
 
 /** Certificates that are worked on at once. */
 export const maxJobs = 4
@@ -85,10 +86,16 @@ export class AcmeManager {
 
   async #sweep(): Promise<void> {
     const writes = this.#accounts.sweep().slice(0, recordLimits.writes)
-    if (writes.length === 0) return
+    const { actor } = this.#environment
+    const superseded = supersededCertificate(this.#environment)
+    if (writes.length === 0 && superseded === undefined) return
     this.#isSweeping = true
     // The next tick tries again.
-    await commitRecords(this.#environment, writes).catch(() => undefined)
+    if (writes.length > 0) await commitRecords(this.#environment, writes).catch(() => undefined)
+    if (superseded !== undefined) {
+      const removal = { kind: 'certificate-remove', actor, name: superseded.name, expect: superseded.index } as const
+      await commit(this.#environment, removal).catch(() => undefined)
+    }
     this.#isSweeping = false
   }
 }

@@ -6,7 +6,8 @@ import { acmeMessages } from '../messages/en.ts'
 import { coded } from '../../../../messages/message.ts'
 import { day } from '../../../traffic/certificates/facts.ts'
 import { unfinishedDeadlineOf } from './order-retention.ts'
-import { sealWithOrigin } from './origin.ts'
+import { sealWithOrigin } from '../../../traffic/certificates/acme-origin.ts'
+import { keepForOtherHosts } from './succession.ts'
 import type { Plan } from './plan.ts'
 import { present, type Proof } from './present.ts'
 import { keyAuthorization } from './protocol/challenges.ts'
@@ -208,6 +209,7 @@ async function store({ session, plan, client, account }: OrderContext, order: Or
     const marginMs = (validity.notAfterEpochMs - validity.notBeforeEpochMs) / 10
     if (environment.nowEpochMs() < validity.notAfterEpochMs - marginMs) return failure('temporary', unfit)
   }
+  await keepForOtherHosts(environment, plan)
   const origin = { certificateDigest, orderUrl, directory: plan.account.directory, certificateId }
   const sealedKey = sealWithOrigin(name, keyPem, origin, records.sealer)
   const ocspFetch = stored?.kind === 'key-pair' ? stored.ocspFetch : true

@@ -9,7 +9,10 @@ import type { TxtRecord } from './dns/types.ts'
 import type { RenewalWindow } from './protocol/types.ts'
 
 /** The part of the replicated state that ACME reads. */
-export type AcmeState = Pick<ClusterState, 'active' | 'revision' | 'appliedIndex' | 'certificate' | 'records'>
+export type AcmeState = Pick<
+  ClusterState,
+  'active' | 'revision' | 'appliedIndex' | 'certificate' | 'certificates' | 'records'
+>
 
 export interface AccountRecord {
   readonly keyPem: string

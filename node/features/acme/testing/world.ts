@@ -47,6 +47,7 @@ export class World {
       revision: 1,
       appliedIndex: this.#index,
       certificate: (name) => this.store.get(name),
+      certificates: this.store.list,
       records: () => this.table,
     }),
     sealer,
@@ -166,7 +167,12 @@ export class World {
   async submit(submission: Submission): Promise<SubmitResult> {
     const index = ++this.#index
     const parts = { level: commandLevel, certificates: this.store, ticketKeys: undefined }
-    if (submission.kind !== 'records' && submission.kind !== 'certificate-put') throw new Error(submission.kind)
+    if (
+      submission.kind !== 'records' &&
+      submission.kind !== 'certificate-put' &&
+      submission.kind !== 'certificate-remove'
+    )
+      throw new Error(submission.kind)
     const verdict =
       submission.kind === 'records'
         ? this.table.write(submission.writes, index)

@@ -1,6 +1,6 @@
 /** For tests: certificate chains of any key type, like those of public CAs. */
 import 'reflect-metadata'
-import { KeyObject, randomBytes } from 'node:crypto'
+import { createPublicKey, KeyObject, randomBytes } from 'node:crypto'
 import * as x509 from '@peculiar/x509'
 
 x509.cryptoProvider.set(crypto)
@@ -44,12 +44,14 @@ export interface MakeOptions {
   /** URL of its OCSP responder. */
   readonly ocsp?: string
   readonly extensions?: readonly x509.Extension[]
+  /** The certificate is for this private key, as for a signing request, instead of the returned one. */
+  readonly forKeyPem?: string
 }
 
 export async function makeCertificate(commonName: string, options: MakeOptions = {}): Promise<MadeCertificate> {
   const type = options.type ?? 'ec'
   const keys = (await crypto.subtle.generateKey(algorithms[type], true, ['sign', 'verify'])) as KeyPair
-  const { issuer, ca = false, names = [] } = options
+  const { issuer, ca = false, names = [], forKeyPem } = options
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: `40${randomBytes(10).toString('hex')}`,
     subject: [{ CN: [commonName] }],
@@ -57,7 +59,7 @@ export async function makeCertificate(commonName: string, options: MakeOptions =
     notBefore: new Date(Date.now() + (options.fromDays ?? -1) * dayMs),
     notAfter: new Date(Date.now() + (options.days ?? 90) * dayMs),
     signingAlgorithm: algorithms[issuer?.type ?? type],
-    publicKey: keys.publicKey,
+    publicKey: forKeyPem ? createPublicKey(forKeyPem).export({ type: 'spki', format: 'der' }) : keys.publicKey,
     signingKey: (issuer?.keys ?? keys).privateKey,
     extensions: [
       new x509.BasicConstraintsExtension(ca, undefined, true),

@@ -1,15 +1,8 @@
 /** Releases the shared-memory slots of whatever a new table no longer has. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import { changedPlans } from '../route/changes.ts'
-import type { PoolPlan, RouteTable } from '../route/table.ts'
-import { keptMs, type NamedSlots } from '../shared/slots.ts'
-
-/** The entries of a removed pool are cleared at once, and cookies have names instead of slots. */
-export function entryLifetimeMs(pool: PoolPlan | undefined): number {
-  const persistence = pool?.persistence
-  if (persistence === undefined || persistence.type === 'cookie' || persistence.type === 'prefix-cookie') return 0
-  return persistence.ttlMs + keptMs
-}
+import type { RouteTable } from '../route/table.ts'
+import type { NamedSlots } from '../shared/slots.ts'
 
 /** Adds the slots of the members that have left to `departed`. */
 export function* releaseDeparted(
@@ -23,14 +16,14 @@ export function* releaseDeparted(
     if (pool === undefined) slots.releasePool(old.name, old.slot)
     for (const [member, next] of changedPlans(old.members, pool?.members)) {
       if (next !== undefined) continue
-      slots.releaseMember(old.name, member!.name, entryLifetimeMs(pool), member!.slot)
+      slots.releaseMember(old.name, member!.name, member!.slot)
       departed.add(member!.slot)
     }
     yield
   }
   for (const [old, listener] of changedPlans(before.listeners, after.listeners)) {
     if (old === undefined) continue
-    if (listener === undefined) slots.releaseListener(old.name)
+    if (listener === undefined) slots.releaseListener(old.name, old.slot)
     for (const [route, next] of changedPlans(old.routes, listener?.routes))
       if (next === undefined) slots.releaseRoute(old.name, route!.name)
     yield

@@ -461,14 +461,18 @@ class Manager implements Proxy {
     for (const map of document.maps ?? []) yield* compileMap(map)
     if (!isEdit && this.#options.prepareDocument !== undefined) yield* this.#options.prepareDocument(document)
     if (!isEdit) this.#renames.moveSlots(this.#table.pools, opened.pools)
+    const former = isEdit ? undefined : this.#document
+    if (former !== undefined) this.#renames.moveListeners(former, document)
     const { table: compiled, members, changesListeners } = yield* this.#compiler.compile(revision, opened)
     this.#filterMemory.settle()
     yield
     const table = this.#concurrencyLimits.configure(
       document,
-      this.#sessions.groups.extend(document, this.#options.extendTable?.(document, compiled) ?? compiled),
+      this.#sessions.extend(document, this.#options.extendTable?.(document, compiled) ?? compiled),
     )
     yield* this.#memberWatch.configure(table, performance.now())
+    if (former !== undefined)
+      this.#renames.followHosts({ document: former, pools: this.#table.pools }, { document, pools: table.pools })
     const { enabled = [], withdrawn = [] } = Object.groupBy(members, ({ member }) =>
       member.state === 'enabled' ? 'enabled' : 'withdrawn',
     )
@@ -485,7 +489,7 @@ class Manager implements Proxy {
 
   #configureSessions(isEdit: boolean): void {
     const made = (buffer: SharedArrayBuffer): void => this.#broadcast({ type: 'sessions', buffer })
-    this.#sessions.configure(this.#table, made, isEdit)
+    this.#sessions.configure(made, isEdit)
   }
 
   *#setStates(members: readonly ChangedMember[]): Steps {

@@ -79,6 +79,8 @@ export class MemberWatch {
   readonly #results: PassiveResults
   /** Drain deadlines of members removed from the table, by slot, in monotonic milliseconds. */
   readonly #leaving = new Map<number, number>()
+  /** Removed members whose connections end with those of the member that has taken their place. */
+  readonly #passed = new Map<number, { readonly to: number; readonly drainMs: number }>()
   /** By slot: pools that have just become `single-active`, and since when they have been without connections. */
   readonly #converting = new Map<number, number>()
   readonly #strays: StrayMembers
@@ -175,9 +177,18 @@ export class MemberWatch {
     if (health.drainMs > 0 || (closeOnDown && isDiscoveredName(name))) this.#leaving.set(slot, nowMs + health.drainMs)
   }
 
+  /** Removed members whose servers stay in service do not drain. @param successors by the slot of each, that of the new member */
+  passConnections(successors: ReadonlyMap<number, number>): void {
+    for (const [slot, { to, drainMs }] of this.#passed)
+      this.#passed.set(slot, { to: successors.get(to) ?? to, drainMs })
+    for (const [slot, to] of successors)
+      if (this.#leaving.delete(slot)) this.#passed.set(slot, { to, drainMs: this.#poolOf(to)!.health.drainMs })
+  }
+
   #stay({ slot }: MemberPlan, pool: PoolPlan): void {
     const { health } = pool
     this.#leaving.delete(slot)
+    this.#passed.delete(slot)
     this.#strays.delete(slot)
     // This includes a member that was disconnected on removal and has been idle since.
     if (!this.#draining.has(slot)) this.#shared.cut(slot, mustClose(this.#members.get(slot), pool))
@@ -196,6 +207,7 @@ export class MemberWatch {
     this.#firstVerdicts.delete(slot)
     this.#draining.delete(slot)
     this.#leaving.delete(slot)
+    this.#passed.delete(slot)
     Atomics.store(this.#shared.failures, slot, 0)
     this.#shared.cut(slot, false)
   }
@@ -259,6 +271,12 @@ export class MemberWatch {
       this.#shared.cut(slot, drainMs > 0 && nowMs - since >= drainMs)
     }
     for (const [slot, idleMs] of this.#converting) this.#convert(this.#poolsBySlot.get(slot)!, idleMs, nowMs)
+    for (const [slot, { to, drainMs }] of this.#passed) {
+      const isRemoved = !this.#poolSlots.has(to)
+      if (this.#shared.isCut(to)) this.#leaving.set(slot, nowMs)
+      else if (isRemoved && drainMs > 0) this.#leaving.set(slot, nowMs + drainMs)
+      if (isRemoved || this.#leaving.has(slot) || this.#shared.active(slot) === 0) this.#passed.delete(slot)
+    }
     for (const [slot, atMs] of this.#leaving) {
       // Mark it even if it is idle: a worker that still has the old table may connect to it.
       if (nowMs >= atMs) this.#shared.cut(slot, true)

@@ -10,37 +10,12 @@ import { memberNumbers, poolNumbers } from '../../../state/sessions/layout.ts'
 import type { PoolPlan, RouteTable } from '../route/table.ts'
 import { maxPools } from '../shared/memory.ts'
 import { vipListeners } from '../../../config/schema/vip-listeners.ts'
+import { Numbers } from './table-numbers.ts'
 
 interface Group {
   readonly pools: readonly PoolPlan[]
   readonly servers: ReadonlyMap<string, number>
   readonly kept: KeptPool
-}
-
-/** Hands out the numbers of a range in rotation, so that a released one is reused as late as possible. */
-class Numbers {
-  readonly #used = new Set<number>()
-  readonly #start: number
-  readonly #count: number
-  #next = 0
-
-  constructor(start: number, end: number) {
-    this.#start = start
-    this.#count = end - start
-  }
-
-  take(): number {
-    if (this.#used.size === this.#count) throw new Error('the session table has no free number for a persistence group')
-    let number: number
-    do number = this.#start + (this.#next++ % this.#count)
-    while (this.#used.has(number))
-    this.#used.add(number)
-    return number
-  }
-
-  release(number: number): void {
-    this.#used.delete(number)
-  }
 }
 
 export class PersistenceGroups {

@@ -1,17 +1,24 @@
 /**
- * Carries pools and members across a rename. They keep their persistence names, so cookies and entry keys stay valid.
- * They also keep their slots in shared memory, and with them their health and their entries in the session table.
+ * Carries listeners, pools and members across a rename. Pools and members keep their persistence names, so cookies and
+ * entry keys stay valid. All keep their slots in shared memory, and with them their health and their open connections.
  */
-import type { EffectiveDocument, ExpandedMember } from '../../../config/schema/document.ts'
+import type { EffectiveDocument, ExpandedMember, Pool } from '../../../config/schema/document.ts'
+import { hostTargets } from '../../../config/change/host-targets.ts'
+import { renamedListeners } from '../../../config/change/renamed-listeners.ts'
 import { hasAffinity } from '../../../config/schema/sticky.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
-import { memberNameIn, mergedNamesIn, type PersistenceNames } from '../../../config/change/persistence-names.ts'
+import {
+  hostScopesOf,
+  memberNameIn,
+  translatedMember,
+  type PersistenceNames,
+} from '../../../config/change/persistence-names.ts'
+import type { Scope } from '../../../config/change/session-scopes.ts'
 import { persistenceNameOf, type Named } from '../../../state/sessions/keys.ts'
-import { cookieNameOf, type RunningPool } from '../route/persistence-plan.ts'
+import { cookieNameOf, type RunningPool, type ScopePlan } from '../route/persistence-plan.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import type { Shared } from '../shared/memory.ts'
 import type { NamedSlots, SlotMove } from '../shared/slots.ts'
-import { entryLifetimeMs } from './departed-slots.ts'
 import type { MemberWatch } from './member-watch.ts'
 
 /** The document for the compiler. Pools and members that need nothing added stay the same objects. */
@@ -22,20 +29,33 @@ export function withPersistenceNames(document: EffectiveDocument, names: Persist
     if (!renamed.has(pool.name)) return pool
     const members = pool.members.map((member): ExpandedMember => {
       const persistenceName = memberNameIn(names, pool.name, member.name)
-      const named = persistenceName === member.name ? member : { ...member, persistenceName }
-      const merged = mergedNamesIn(names, pool.name, member.name)
-      return merged === undefined
-        ? named
-        : { ...named, mergedCookie: { ...merged, name: cookieNameOf(pool, merged.pool) } }
+      return persistenceName === member.name ? member : { ...member, persistenceName }
     })
     const persistenceName = names.get(pool.name)
-    return { ...pool, members, ...(persistenceName !== undefined && { persistenceName }) }
+    const byHost = hostScopesOf(names)
+      .get(pool.name)
+      ?.map(({ hosts, scopes }) => ({ hosts, scopes: scopes.map((scope) => scopePlanOf(scope, pool)) }))
+    return { ...pool, members, ...(persistenceName !== undefined && { persistenceName }), ...(byHost && { byHost }) }
   })
   return { ...document, pools }
 }
 
+function scopePlanOf(scope: Scope, pool: Pool): ScopePlan {
+  const names = new Map(scope.members)
+  const members = pool.members.map(({ name }) => translatedMember(name, (entry) => names.get(entry)) ?? '')
+  return { name: scope.name, cookieName: cookieNameOf(pool, scope.name), members }
+}
+
 const isSameServer = (a: MemberPlan, b: ExpandedMember | undefined): boolean =>
   a.address === b?.address && a.port === b.port
+
+const serverOf = ({ address, port }: MemberPlan): string => `${address} ${port}`
+
+/** A document with the plans of its pools. */
+interface Compiled {
+  readonly document: EffectiveDocument
+  readonly pools: readonly PoolPlan[]
+}
 
 export class Renames {
   readonly #slots: NamedSlots
@@ -60,7 +80,7 @@ export class Renames {
       const to = successorOf(old)?.name ?? old.name
       if (to === old.name) return []
       this.#shared.traffic.renew('pools', old.slot)
-      return { from: old.name, to, holdMs: 0 }
+      return { from: old.name, to }
     })
     const changedNames = new Set(pools.flatMap(({ from, to }) => [from, to]))
     const members = before.flatMap((old) => this.#memberMoves(old, successorOf(old), changedNames.has(old.name)))
@@ -68,12 +88,51 @@ export class Renames {
     this.#keepHealthOfNamesakes(before, after, changedNames)
   }
 
+  /** Call before `after` is compiled. A renamed listener keeps its slot, by which the workers keep its connections. */
+  moveListeners(before: EffectiveDocument, after: EffectiveDocument): void {
+    const moves = [...renamedListeners(before, after)].map(([from, to]) => ({ from, to }))
+    for (const { from } of moves) {
+      const slot = this.#slots.listener(from)
+      this.#shared.renewListener(slot)
+      this.#shared.traffic.renew('listeners', slot)
+    }
+    this.#slots.moveListeners(moves)
+  }
+
+  /**
+   * Call after the member watch has the new plans. Where a host goes to another pool with the same server, a new member
+   * starts with the health of the former one, and the connections of a removed member last as long as those of the new.
+   */
+  followHosts(before: Compiled, after: Compiled): void {
+    const targets = hostTargets(before.document, after.document)
+    if (targets.length === 0) return
+    const [oldPools, pools] = [before, after].map((one) => new Map(one.pools.map((pool) => [pool.name, pool])))
+    const knownSlots = new Set(before.pools.map(({ slot }) => slot))
+    const successors = new Map<number, number>()
+    for (const target of targets) {
+      const left = target.before.flatMap((name) => (target.after.includes(name) ? [] : (oldPools!.get(name) ?? [])))
+      const former = new Map(left.flatMap(({ members }) => members.map((one) => [serverOf(one), one.slot])))
+      for (const pool of target.after.flatMap((name) => pools!.get(name) ?? []))
+        for (const member of pool.gate === undefined ? pool.members : []) {
+          const slot = former.get(serverOf(member)) ?? member.slot
+          if (slot === member.slot) continue
+          successors.set(slot, member.slot)
+          if (!knownSlots.has(pool.slot) && !pool.health.checksRole) this.#inheritHealth(slot, member.slot)
+        }
+    }
+    this.#memberWatch.passConnections(successors)
+  }
+
+  #inheritHealth(from: number, to: number): void {
+    if (!['up', 'down', 'ejected'].includes(this.#shared.health(from))) return
+    this.#copyHealth(from, to)
+    this.#withHealth.add(to)
+  }
+
   /** @param losesName another pool may use the names of its members from now on */
   #memberMoves(old: PoolPlan, pool: RunningPool | undefined, losesName: boolean): SlotMove[] {
     if (!losesName && !hasNames(old.members) && !hasNames(pool?.members ?? [])) return []
     const successors = new Map(pool?.members.map((member) => [persistenceNameOf(member), member]))
-    // The entries of a pool without a successor are cleared at once.
-    const holdMs = pool === undefined ? 0 : entryLifetimeMs(old)
     const names = new Set(pool?.members.map(({ name }) => name))
     return old.members.flatMap((member) => {
       const from = `${old.name}/${member.name}`
@@ -83,7 +142,7 @@ export class Renames {
       if (to === from || (to === undefined && !losesName && names.has(member.name))) return []
       if (isSameServer(member, next)) this.#withHealth.add(member.slot)
       if (to !== undefined) this.#restartCounts(member.slot)
-      return { from, to, holdMs }
+      return { from, to }
     })
   }
 

@@ -1,21 +1,24 @@
 /** The main thread's session table. It is created when the first pool needs it, and never freed. */
 import { randomBytes } from 'node:crypto'
+import type { EffectiveDocument } from '../../../config/schema/document.ts'
 import { maxSessionEntries } from '../../../config/schema/persistence.ts'
-import { SessionKeeper, type KeptPool } from '../../../state/sessions/keeper.ts'
+import { SessionKeeper } from '../../../state/sessions/keeper.ts'
 import { allocateSessions, ticksPerSecond } from '../../../state/sessions/table.ts'
 import type { ProxyOptions } from './proxy.ts'
 import type { RouteTable } from '../route/table.ts'
 import { PersistenceGroups } from './persistence-groups.ts'
+import { ScopeNumbers } from './scope-numbers.ts'
 
 /** A refill scans all entries of the cluster, so the members that discovery adds within this time share one. */
 const refillGapMs = 5000
 
 export class KeptSessions {
   readonly secret: Uint8Array
-  readonly groups: PersistenceGroups = new PersistenceGroups()
   /** Undefined until a pool needs it. */
   keeper: SessionKeeper | undefined
   buffer: SharedArrayBuffer | undefined
+  readonly #groups = new PersistenceGroups()
+  readonly #scopes = new ScopeNumbers()
   readonly #options: ProxyOptions
   readonly #workers: number
   #timer: NodeJS.Timeout | undefined
@@ -28,25 +31,16 @@ export class KeptSessions {
     this.#workers = workers
   }
 
-  /** Call before a table takes effect. `made`: passes new memory to the workers. `isEdit`: only members changed. */
-  configure(table: RouteTable, made: (buffer: SharedArrayBuffer) => void, isEdit = false): void {
-    const pools = table.pools.flatMap(({ name, persistenceName = name, slot, members, persistence }): KeptPool[] =>
-      persistence === undefined || persistence.type === 'cookie' || persistence.type === 'prefix-cookie'
-        ? []
-        : [
-            {
-              name: persistenceName,
-              configuredName: name,
-              slot,
-              members,
-              type: persistence.type,
-              ttlMs: persistence.ttlMs,
-              maxEntries: persistence.maxEntries,
-            },
-          ],
-    )
+  /** Adds the numbers that the pools and their members have in the session table. */
+  extend(document: EffectiveDocument, table: RouteTable): RouteTable {
+    return this.#scopes.extend(this.#groups.extend(document, table))
+  }
+
+  /** Call before the last extended table takes effect. `made`: passes new memory to the workers. `isEdit`: only members changed. */
+  configure(made: (buffer: SharedArrayBuffer) => void, isEdit = false): void {
+    const pools = this.#scopes.kept
     if (pools.length > 0 && this.keeper === undefined) this.#make(made)
-    if (this.keeper?.configure([...pools, ...this.groups.kept]) !== true) return
+    if (this.keeper?.configure([...pools, ...this.#groups.kept]) !== true) return
     const waitMs = isEdit ? this.#refilledMs + refillGapMs - performance.now() : 0
     if (waitMs <= 0) this.#refill()
     else this.#refillTimer ??= setTimeout(() => this.#refill(), waitMs).unref()

@@ -12,6 +12,7 @@ const earlyChoice = new ExchangeSlot<{
   readonly leftPools: number
   readonly needsCookie: boolean
   readonly key: number
+  readonly host: string
 }>()
 const unknownClient = new Stick()
 const nobody: readonly number[] = []
@@ -33,7 +34,8 @@ export function chooseFromSplit(exchange: FilterExchange, head: Head): void {
     if (index >= 0) pool.persistence!.chosen(stick, index)
   }
   const needsCookie = stick !== undefined && pool.plan.persistence!.type === 'cookie'
-  if (needsCookie || leftPools !== 0) earlyChoice.set(exchange, { leftPools, needsCookie, key })
+  if (needsCookie || leftPools !== 0)
+    earlyChoice.set(exchange, { leftPools, needsCookie, key, host: action.split!.host })
 }
 
 function balancingKey(exchange: FilterExchange, pool: PoolRuntime, head: Head): number {
@@ -57,8 +59,9 @@ export const stickyCookie: FilterFactory = ({ pools, hasOtherPools }) => {
       const { addedLength } = head
       const early = earlyChoice.get(exchange)
       const leftPools = early?.leftPools ?? (served ? 0 : exchange.leftPools)
+      const host = early?.host ?? attempts.stick?.host ?? ''
       if (leftPools !== 0)
-        action.split!.expireCookies(leftPools, attempts.pool ?? exchange.chosenPool!, head, client.secure)
+        action.split!.expireCookies(leftPools, attempts.pool ?? exchange.chosenPool!, head, client.secure, host)
       if (!served) attempts.pool!.persistence?.onResponse(attempts.stick!, attempts.index, head, client.secure)
       // The cache serves a revalidated response with the cookies of the member's 304.
       else if (
@@ -69,6 +72,7 @@ export const stickyCookie: FilterFactory = ({ pools, hasOtherPools }) => {
       else if (early?.needsCookie === true) {
         const pool = exchange.chosenPool!
         const index = nextMember(pool, early.key)
+        unknownClient.host = host
         if (index >= 0) pool.persistence!.onResponse(unknownClient, index, head, client.secure)
       }
       // A prefixed cookie is the application's, and so is the decision to share it.

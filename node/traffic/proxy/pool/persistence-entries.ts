@@ -6,22 +6,27 @@ import { ticksPerSecond } from '../../../state/sessions/table.ts'
 import { maxTextBytes, removedMember, type SessionUpdates } from '../../../state/sessions/updates.ts'
 import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
 import { fieldStride, type Head } from '../http/message/head.ts'
+import type { TableNumbers } from '../route/persistence-plan.ts'
 import type { PoolPlan } from '../route/table.ts'
 import { parseAddress } from '../shared/address.ts'
 import { xxHash32 } from './balance/hash.ts'
 import { findCookie, pair, startsWithPair, trimValue, value } from './cookie-pairs.ts'
-import type { PoolPersistence, Stick } from './stick.ts'
+import { Stick, type PoolPersistence } from './stick.ts'
 
 const SEMICOLON = 0x3b
 const setCookieField = ascii('set-cookie')
 const nothing = new Uint8Array(0)
 
-/** The pool or group that the entries belong to. `servers`: the number that an entry has for each member. */
-interface Owner {
+/** The result of the last lookup in an earlier scope. */
+const inherited = new Stick()
+
+/** The scope or group that the entries belong to. */
+interface Owner extends TableNumbers {
   readonly name: string
-  readonly slot: number
-  readonly servers: readonly number[]
 }
+
+export const numbersOf = (plan: PoolPlan): TableNumbers =>
+  plan.persistence?.numbers ?? { slot: plan.slot, servers: plan.members.map(({ slot }) => slot) }
 
 export class Entries implements PoolPersistence {
   readonly seeds: readonly number[] | undefined
@@ -40,13 +45,22 @@ export class Entries implements PoolPersistence {
   readonly #hash = new Int32Array(2)
   readonly #table: SessionTableWriter
   readonly #updates: SessionUpdates
+  /** Asked for a client without an entry, which then gets one. Their members have the same indexes. */
+  readonly #earlier: readonly Entries[]
   /** The last client address, cached for consecutive requests on one connection. */
   #lastAddress: Uint8Array = nothing
   #lastText: Uint8Array = nothing
   #lastLow = 0
   #lastHigh = 0
 
-  constructor(plan: PoolPlan, owner: Owner, secret: Uint8Array, table: SessionTableWriter, updates: SessionUpdates) {
+  constructor(
+    plan: PoolPlan,
+    owner: Owner,
+    secret: Uint8Array,
+    table: SessionTableWriter,
+    updates: SessionUpdates,
+    earlier: readonly Entries[] = [],
+  ) {
     const { type, cookieName, header, ttlMs, ipv6PrefixLength, isHashed } = plan.persistence!
     this.#plan = plan
     this.seeds = isHashed ? this.replacementSeeds : undefined
@@ -61,6 +75,7 @@ export class Entries implements PoolPersistence {
     this.#hashing = hashKey(secret, owner.name, this.#type)
     this.#table = table
     this.#updates = updates
+    this.#earlier = earlier
   }
 
   get replacementSeeds(): readonly number[] | undefined {
@@ -107,6 +122,10 @@ export class Entries implements PoolPersistence {
     }
     stick.text = this.#lastText
     this.#find(stick, this.#lastLow, this.#lastHigh)
+    for (let i = 0; i < this.#earlier.length && stick.slot < 0 && stick.named < 0; i++) {
+      this.#earlier[i]!.readAddress(inherited, address)
+      inherit(stick)
+    }
   }
 
   readKey(stick: Stick, key: Buffer): void {
@@ -118,6 +137,11 @@ export class Entries implements PoolPersistence {
     if (start === end) return
     sipHash(this.#hashing, buffer, start, end, this.#hash)
     this.#find(stick, this.#hash[0]!, this.#hash[1]!)
+    for (let i = 0; i < this.#earlier.length && stick.slot < 0 && stick.named < 0; i++) {
+      inherited.reset()
+      this.#earlier[i]!.#look(inherited, buffer, start, end)
+      inherit(stick)
+    }
   }
 
   #find(stick: Stick, low: number, high: number): void {
@@ -193,6 +217,11 @@ export class Entries implements PoolPersistence {
     if (known && this.#table.remaining >= this.#refreshBelow) return
     this.#assign(low, high, slot, anyMember, nothing)
   }
+}
+
+function inherit(stick: Stick): void {
+  stick.named = inherited.named
+  stick.isAmbiguous = stick.isInherited = inherited.named >= 0
 }
 
 const words = new Uint32Array(4)

@@ -79,7 +79,7 @@ export class GroupEntries implements PoolPersistence {
 }
 
 function combine(stick: Stick, own: Stick): void {
-  stick.isAmbiguous = own.named < 0
+  stick.isAmbiguous = own.named < 0 || own.isInherited
   if (stick.named < 0) stick.named = own.named
 }
 

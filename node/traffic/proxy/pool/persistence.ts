@@ -8,12 +8,13 @@ import { SessionUpdates } from '../../../state/sessions/updates.ts'
 import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
 import { fieldStride, Method, type Head } from '../http/message/head.ts'
 import { findCookie, pair, trimValue, value } from './cookie-pairs.ts'
-import { Entries } from './persistence-entries.ts'
+import { PersistenceByHost, planInScope } from './persistence-by-host.ts'
+import { Entries, numbersOf } from './persistence-entries.ts'
 import { GroupEntries } from './persistence-group.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { RestoredCookies } from './restored-cookies.ts'
-import type { PoolPersistence, Stick } from './stick.ts'
+import { Stick, type PoolPersistence } from './stick.ts'
 import { PrefixCookie } from './prefix-cookie.ts'
 
 const SPACE = 0x20
@@ -24,6 +25,8 @@ const SEMICOLON = 0x3b
 const copySuffix = '.cross-site'
 const fetchSiteField = ascii('sec-fetch-site')
 const crossSite = ascii('cross-site')
+/** Takes the result of a read that only removes a cookie. */
+const unused = new Stick()
 
 interface MemberCookie {
   readonly value: Buffer
@@ -83,14 +86,30 @@ export class WorkerPersistence {
 
   #of(plan: PoolPlan): PoolPersistence | undefined {
     if (plan.persistence === undefined) return undefined
-    if (plan.persistence.type === 'cookie') return new InsertedCookie(plan, this.#secret, this.#cookies, this.restored)
-    if (plan.persistence.type === 'prefix-cookie') return new PrefixCookie(plan)
+    const own = this.#inScope(plan, [])
+    const byHost = plan.persistence.byHost?.flatMap(({ hosts, scopes }) => {
+      const [written, ...earlier] = scopes.map((scope) => planInScope(plan, scope))
+      const persistence = this.#inScope(written!, earlier)
+      return hosts.map((host) => [host, persistence] as const)
+    })
+    return byHost === undefined ? own : new PersistenceByHost(own, new Map(byHost))
+  }
+
+  /** @param earlier the pool in the scopes that it only reads */
+  #inScope(plan: PoolPlan, earlier: readonly PoolPlan[]): PoolPersistence {
+    const { type, group, groupNumbers } = plan.persistence!
+    if (type === 'cookie') {
+      const readers = earlier.map((one) => new InsertedCookie(one, this.#secret, this.#cookies, this.restored, []))
+      return new InsertedCookie(plan, this.#secret, this.#cookies, this.restored, readers)
+    }
+    if (type === 'prefix-cookie') return new PrefixCookie(plan, earlier)
     if (this.#table === undefined || this.#updates === undefined)
       throw new Error(`pool ${plan.name} has entries, and there is no session table`)
     const shared = [this.#secret, this.#table, this.#updates] as const
-    const servers = plan.members.map(({ slot }) => slot)
-    const own = new Entries(plan, { name: persistenceNameOf(plan), slot: plan.slot, servers }, ...shared)
-    const { group, groupNumbers } = plan.persistence
+    const entriesOf = (one: PoolPlan, readers?: readonly Entries[]): Entries =>
+      new Entries(one, { name: persistenceNameOf(one), ...numbersOf(one) }, ...shared, readers)
+    const readers = earlier.map((one) => entriesOf(one))
+    const own = entriesOf(plan, readers)
     if (groupNumbers === undefined) return own
     return new GroupEntries(new Entries(plan, { name: group!, ...groupNumbers }, ...shared), own)
   }
@@ -103,21 +122,6 @@ export class WorkerPersistence {
 }
 
 // — the cookie that Haechi inserts —
-
-/** The pool under the names of each pool that was merged into it. */
-function mergedPlansOf(plan: PoolPlan): PoolPlan[] {
-  const cookies = plan.members.flatMap(({ mergedCookie }) => mergedCookie ?? [])
-  return [...new Map(cookies.map(({ pool, name }) => [pool, name]))].map(([persistenceName, cookieName]) => ({
-    ...plan,
-    persistenceName,
-    persistence: { ...plan.persistence!, cookieName },
-    members: plan.members.map(({ mergedCookie, ...member }) => ({
-      ...member,
-      // No member had this name, so no client has its cookie.
-      persistenceName: mergedCookie?.pool === persistenceName ? mergedCookie.member : '',
-    })),
-  }))
-}
 
 /**
  * Browsers withhold a `SameSite=Lax` cookie from a cross-site POST, with which sign-in and payment pages send visitors
@@ -137,13 +141,19 @@ class InsertedCookie implements PoolPersistence {
   readonly #expired: MemberCookie
   readonly #plan: PoolPlan
   readonly #restored: RestoredCookies
-  /** Read the cookies of the pools that were merged into this one. Their members have the same indexes. */
-  readonly #merged: readonly InsertedCookie[]
+  /** Read the cookies of earlier scopes. Their members have the same indexes. */
+  readonly #earlier: readonly InsertedCookie[]
 
-  constructor(plan: PoolPlan, secret: Uint8Array, known: WeakMap<MemberPlan, MemberCookie>, restored: RestoredCookies) {
+  constructor(
+    plan: PoolPlan,
+    secret: Uint8Array,
+    known: WeakMap<MemberPlan, MemberCookie>,
+    restored: RestoredCookies,
+    earlier: readonly InsertedCookie[],
+  ) {
     this.#plan = plan
     this.#restored = restored
-    this.#merged = mergedPlansOf(plan).map((merged) => new InsertedCookie(merged, secret, new WeakMap(), restored))
+    this.#earlier = earlier
     const { cookieName, attributes, crossSiteAttributes, secure, removed } = plan.persistence!
     this.#name = ascii(cookieName)
     this.#copyName = crossSiteAttributes === undefined ? undefined : ascii(cookieName + copySuffix)
@@ -182,13 +192,20 @@ class InsertedCookie implements PoolPersistence {
 
   #read(stick: Stick, head: Head, buffer: Buffer, removes: boolean): void {
     // Removing a cookie of the same name would hide it from the next reader.
-    let merged = -1
-    for (let i = 0; i < this.#merged.length && merged < 0; i++) {
-      this.#merged[i]!.#readOwn(stick, head, buffer, false)
-      merged = stick.named
+    const earlier = this.#earlier
+    let inherited = -1
+    let hasCopy = false
+    for (let i = 0; i < earlier.length && inherited < 0; i++) {
+      earlier[i]!.#readOwn(stick, head, buffer, false)
+      inherited = stick.named
+      hasCopy = stick.hasCopy
     }
     this.#readOwn(stick, head, buffer, removes)
-    if (stick.named < 0) stick.named = merged
+    for (let i = 0; removes && i < earlier.length; i++) earlier[i]!.#readOwn(unused, head, buffer, true)
+    if (stick.named >= 0 || inherited < 0) return
+    stick.named = inherited
+    stick.hasCopy = hasCopy
+    stick.isAmbiguous = stick.isInherited = true
   }
 
   #readOwn(stick: Stick, head: Head, buffer: Buffer, removes: boolean): void {

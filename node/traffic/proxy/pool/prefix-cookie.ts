@@ -40,12 +40,19 @@ export class PrefixCookie implements PoolPersistence {
   #collides = false
   readonly #byHash = new Map<number, Prefix[]>()
 
-  constructor(plan: PoolPlan) {
-    const { persistence, members } = plan
+  /** @param earlier the pool in other scopes, whose prefixes are accepted too */
+  constructor(plan: PoolPlan, earlier: readonly PoolPlan[] = []) {
     this.#plan = plan
-    this.#name = ascii(persistence!.cookieName)
+    this.#name = ascii(plan.persistence!.cookieName)
+    this.#prefixes = this.#acceptAll(plan)
+    for (const one of earlier) this.#acceptAll(one)
+  }
+
+  /** @returns the prefix that each member writes */
+  #acceptAll(plan: PoolPlan): Buffer[] {
+    const { members } = plan
     const sharing = Map.groupBy(members, prefixOf)
-    this.#prefixes = members.map((member, index) => {
+    return members.map((member, index) => {
       const prefix = prefixOf(member)
       const unique = `${prefix}/${persistenceNameOf(member)}`
       // All forms are always accepted, because a DNS name may gain or lose addresses, and a split may end.

@@ -12,6 +12,10 @@ export class Stick {
   stays = false
   /** What names the member could name one of another pool too: a group's entry, or a prefix without its pool. */
   isAmbiguous = false
+  /** Only a scope that the pool does not write names the member. The pool cannot remove that cookie or entry. */
+  isInherited = false
+  /** The request's host, if the pool has scopes by host. */
+  host = ''
   // — the inserted cookie —
   /** The cookie's cross-site copy names the client's member. */
   hasCopy = false
@@ -24,7 +28,7 @@ export class Stick {
   keyed = false
   low = 0
   high = 0
-  /** The slot of the entry's member, which may have left the pool; -1: there is no entry. */
+  /** The number of the entry's member, which may have left the pool; -1: there is no entry. */
   slot = -1
   /** The entry must be refreshed: it has lived long enough, or its client is back for the first time. */
   stale = false
@@ -36,7 +40,8 @@ export class Stick {
   reset(): void {
     this.named = -1
     this.stays = false
-    this.isAmbiguous = false
+    this.isAmbiguous = this.isInherited = false
+    this.host = ''
     this.hasCopy = this.hasOnlyCopy = this.mayWithholdCookie = false
     this.keyed = false
     this.slot = -1
@@ -69,6 +74,6 @@ export interface PoolPersistence {
   joinSplit?(others: readonly PoolPlan[]): void
   /** The client has left for another pool of a split: removes the entry that the lookup has found. */
   forget?(stick: Stick): void
-  /** The same for an inserted cookie, which this response removes. */
-  expire?(head: Head, secure: boolean): void
+  /** The same for an inserted cookie, which this response removes. @param host as in `Stick` */
+  expire?(head: Head, secure: boolean, host: string): void
 }

@@ -151,7 +151,6 @@ export interface MemberPlan {
   readonly name: string
   /** As in `PoolPlan`. */
   readonly persistenceName?: string
-  readonly mergedCookie?: ExpandedMember['mergedCookie']
   readonly slot: number
   readonly address: string
   /** The DNS name that resolved to `address`, in lower case. */
@@ -188,7 +187,6 @@ export function memberPlansOf(pool: Pool, slots: Slots): (member: ExpandedMember
   return (member) => ({
     name: member.name,
     ...(member.persistenceName !== undefined && { persistenceName: member.persistenceName }),
-    ...(member.mergedCookie !== undefined && { mergedCookie: member.mergedCookie }),
     slot: slots.member(pool.name, member.name),
     address: member.address,
     ...(member.cookiePrefix !== undefined && { cookiePrefix: member.cookiePrefix }),

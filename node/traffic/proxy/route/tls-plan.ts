@@ -1,5 +1,6 @@
 /** The workers' TLS settings for listeners and pools. Certificates are only named, and arrive separately. Pure. */
 import { tlsWithIdentity } from '../../../config/rules/member-identity.ts'
+import { ordersOf, type Order } from '../../../config/schema/acme-orders.ts'
 import type { EffectiveDocument, ExpandedMember, Listener, Pool } from '../../../config/schema/document.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { policyOf, type TlsPolicy } from '../../../config/values/tls-policy.ts'
@@ -10,7 +11,7 @@ export interface ListenerTlsPlan extends TlsPolicy {
   readonly certificates: readonly string[]
   readonly certificateByHost?: readonly { readonly host: string; readonly certificate: string }[]
   /** Those of `certificates` that ACME issues, so that they may not exist yet. */
-  readonly managed: readonly { readonly name: string; readonly hosts: readonly string[] }[]
+  readonly managed: readonly Order[]
   readonly strict: boolean
   readonly alpn: readonly string[]
   readonly tickets: boolean
@@ -51,12 +52,12 @@ export interface PoolTlsPlan extends TlsPolicy {
 /** Undefined: connections of the listener are plain. */
 export function listenerTlsOf(
   listener: Listener,
-  { acme }: EffectiveDocument,
+  document: EffectiveDocument,
   sites?: SiteNeeds,
 ): ListenerTlsPlan | undefined {
   const { tls } = listener
   if (tls === undefined || (listener.protocol !== 'https' && listener.protocol !== 'tcp')) return undefined
-  const names = new Set(acme === undefined ? [] : tls.certificates)
+  const names = new Set(document.acme === undefined ? [] : tls.certificates)
   const offersHttp2 = listener.http2?.enabled ?? tls.alpn.length === 0
   const hostAuthorities = listener.routes.flatMap(({ access, hosts }) => {
     const authority = access?.enabled === false ? undefined : access?.clientAuthority
@@ -72,9 +73,7 @@ export function listenerTlsOf(
   return {
     certificates: tls.certificates,
     ...(tls.certificateByHost && { certificateByHost: tls.certificateByHost }),
-    managed: (acme?.certificates ?? [])
-      .filter(({ name }) => names.has(name))
-      .map(({ name, hosts }) => ({ name, hosts: hosts.map((host) => host.toLowerCase()) })),
+    managed: ordersOf(document).filter(({ name }) => names.has(name)),
     strict: tls.strictSni,
     ...policyOf(tls),
     alpn: listener.protocol === 'https' ? [...(offersHttp2 ? ['h2'] : []), 'http/1.1', 'http/1.0'] : tls.alpn,

@@ -40,6 +40,8 @@ export class Split {
   leftPools = 0
   /** After `choose`: the lookup in the chosen pool, if that has persistence and does not know the client. */
   newClient: Stick | undefined = undefined
+  /** After `choose`: the `host` of the lookups, for the cookies of the response. */
+  host = ''
   readonly #route: RoutePlan
   readonly #host: SplitHost
   readonly #pools: readonly (PoolRuntime | undefined)[]
@@ -102,14 +104,14 @@ export class Split {
   }
 
   /** Makes a response remove the inserted cookies of `leftPools`. @param pool whose member has responded */
-  expireCookies(leftPools: number, pool: PoolRuntime, head: Head, secure: boolean): void {
+  expireCookies(leftPools: number, pool: PoolRuntime, head: Head, secure: boolean, host: string): void {
     // After a failure, the client has gained nothing by moving.
     if (head.status >= 500) return
     for (let at = 0; at < this.#pools.length; at++) {
       if ((leftPools & (1 << at)) === 0) continue
       const { plan, persistence } = this.#pools[at]!
       // A cookie of the same name is overwritten.
-      if (plan.persistence!.cookieName !== pool.plan.persistence?.cookieName) persistence!.expire?.(head, secure)
+      if (plan.persistence!.cookieName !== pool.plan.persistence?.cookieName) persistence!.expire?.(head, secure, host)
     }
   }
 
@@ -131,16 +133,17 @@ export class Split {
 
   /** @param preferred wins among equal claims. @returns the pool with the highest claim, or -1 */
   #findClient(address: Uint8Array, head: Head | undefined, key: Buffer | undefined, preferred: number): number {
+    this.host = ''
     let found = -1
     let highest: number = Claim.none
     for (let rank = 0; rank < this.#ranking.length; rank++) {
       const at = this.#ranking[rank]!
       const persistence = this.#pools[at]!.persistence!
       const stick = this.#sticks[at]!
-      if (key !== undefined && persistence.readKey !== undefined && (head !== undefined || this.#readsRdp(at)))
-        persistence.readKey(stick, key)
-      else if (head === undefined) persistence.readAddress(stick, address)
+      if (head === undefined) persistence.readAddress(stick, address)
       else persistence.peek(stick, head, address)
+      if (key !== undefined && (head !== undefined || this.#readsRdp(at))) persistence.readKey?.(stick, key)
+      this.host ||= stick.host
       const claim = this.#claimOf(at)
       if (claim === Claim.none || claim < highest) continue
       // Equally vague claims go to the first pool of the route, which had the clients before the split.
@@ -169,7 +172,7 @@ export class Split {
     for (let rank = 0; rank < this.#ranking.length; rank++) {
       const at = this.#ranking[rank]!
       const stick = this.#sticks[at]!
-      if (at === chosen || stick.named < 0 || (this.#sharedPools & (1 << at)) !== 0) continue
+      if (at === chosen || stick.named < 0 || stick.isInherited || (this.#sharedPools & (1 << at)) !== 0) continue
       // A node that has lost its link to all members must not move their clients, which another node will serve.
       if (this.#claimOf(chosen) === Claim.none && this.#pools[chosen]?.full !== true) return
       this.leftPools |= 1 << at

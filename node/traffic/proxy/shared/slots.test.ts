@@ -88,15 +88,14 @@ test('a slot is not reused within a minute, however many names are removed', (t)
   t.is(churning().churn(20_000, 10).size, keptMs / 10)
 })
 
-test('a slot is not reused while it has connections or persistence entries, and blocks no other', (t) => {
+test('a slot is not reused while it has connections, and blocks no other', (t) => {
   let isBusy = true
   const { slots, churn } = churning({ ...idle, idle: (slot) => slot !== 0 || !isBusy })
-  const [busy, held] = [slots.member('p', 'busy'), slots.member('p', 'held')]
+  const busy = slots.member('p', 'busy')
   slots.releaseMember('p', 'busy')
-  slots.releaseMember('p', 'held', 10_000_000)
   const early = churn(9999, 1000)
-  t.deepEqual([early.has(busy), early.has(held), early.size], [false, false, keptNames - 1])
+  t.deepEqual([early.has(busy), early.size], [false, keptNames])
   isBusy = false
   const late = churn(2 * keptNames, 1000)
-  t.deepEqual([late.has(busy), late.has(held)], [true, true])
+  t.true(late.has(busy))
 })

@@ -20,14 +20,11 @@ export interface SlotMove {
   readonly from: string
   /** Undefined: the slot only loses its name. */
   readonly to: string | undefined
-  /** How long other data may refer to a slot that the move releases. */
-  readonly holdMs: number
 }
 
 interface Gone {
   readonly slot: number
   readonly sinceMs: number
-  readonly holdMs: number
 }
 
 class Places {
@@ -64,7 +61,7 @@ class Places {
     for (const [name, gone] of this.#gone) {
       const ageMs = this.#now() - gone.sinceMs
       if (ageMs < keptMs || tries++ === maxTries) break
-      if (ageMs >= gone.holdMs && this.#use.idle(gone.slot)) return name
+      if (this.#use.idle(gone.slot)) return name
       // It goes to the back, so that it does not block the others.
       this.#gone.delete(name)
       this.#gone.set(name, gone)
@@ -89,22 +86,19 @@ class Places {
     return slot
   }
 
-  /**
-   * @param holdMs how long other data may refer to the slot
-   * @param expected the slot that the name had; after `move`, it may belong to something else with another slot
-   */
-  release(name: string, holdMs = 0, expected?: number): void {
+  /** @param expected the slot that the name had; after `move`, it may belong to something else with another slot */
+  release(name: string, expected?: number): void {
     const slot = this.#byName.get(name)
-    if (slot !== undefined && slot === (expected ?? slot)) this.#gone.set(name, { slot, sinceMs: this.#now(), holdMs })
+    if (slot !== undefined && slot === (expected ?? slot)) this.#gone.set(name, { slot, sinceMs: this.#now() })
   }
 
   /** Gives slots to other names, all at once. A slot that is left without a name is released. */
   move(moves: readonly SlotMove[]): void {
     const slots = moves.map(({ from }) => this.#detach(from))
-    for (const [at, { to, holdMs }] of moves.entries()) {
+    for (const [at, { to }] of moves.entries()) {
       const slot = slots[at]
       if (slot === undefined) continue
-      this.#releaseUnnamed(to === undefined ? slot : this.#detach(to), holdMs)
+      this.#releaseUnnamed(to === undefined ? slot : this.#detach(to))
       if (to !== undefined) this.#byName.set(to, slot)
     }
   }
@@ -116,10 +110,10 @@ class Places {
     return slot
   }
 
-  #releaseUnnamed(slot: number | undefined, holdMs: number): void {
+  #releaseUnnamed(slot: number | undefined): void {
     if (slot === undefined) return
     this.#byName.set(`#${slot}`, slot)
-    this.release(`#${slot}`, holdMs)
+    this.release(`#${slot}`)
   }
 
   isGone(name: string): boolean {
@@ -176,8 +170,11 @@ export class NamedSlots {
   borrowMember(pool: string, name: string): number {
     return this.#members.borrow(`${pool}/${name}`)
   }
-  releaseListener(name: string): void {
-    this.#listeners.release(name)
+  releaseListener(name: string, slot?: number): void {
+    this.#listeners.release(name, slot)
+  }
+  moveListeners(moves: readonly SlotMove[]): void {
+    this.#listeners.move(moves)
   }
   releaseRoute(listener: string, name: string): void {
     this.#routes.release(`${listener}/${name}`)
@@ -187,11 +184,10 @@ export class NamedSlots {
     this.#members.move(members)
   }
   releasePool(name: string, slot?: number): void {
-    this.#pools.release(name, 0, slot)
+    this.#pools.release(name, slot)
   }
-  /** @param holdMs how long persistence entries may still have the member's slot */
-  releaseMember(pool: string, name: string, holdMs = 0, slot?: number): void {
-    this.#members.release(`${pool}/${name}`, holdMs, slot)
+  releaseMember(pool: string, name: string, slot?: number): void {
+    this.#members.release(`${pool}/${name}`, slot)
   }
   isMemberGone(pool: string, name: string): boolean {
     return this.#members.isGone(`${pool}/${name}`)

@@ -26,6 +26,7 @@ import {
   type TlsUpdate,
 } from './shared-material.ts'
 import { intermediatesCounter } from './intermediates.ts'
+import { withStandIns } from './stand-ins.ts'
 import { authorityFor } from './trust-domain.ts'
 import { TrustWatch } from './trust-watch.ts'
 import { afterFirstLabel, CertificatesByName, namesOf, withValidDefault } from './certificate-choice.ts'
@@ -124,7 +125,8 @@ export class TlsContexts {
    * @param use QUIC has contexts of its own, because each user sets its callbacks on them, and sessions of its own
    */
   forListener(written: ListenerTlsPlan, scope: string, use: ServerUse = 'server'): Prepared<ServerTls> {
-    const plan = { ...written, certificates: withValidDefault(written.certificates, this.#pairs) }
+    const listed = withValidDefault(written.certificates, this.#pairs)
+    const plan = { ...written, certificates: withStandIns(listed, written.managed, this.#pairs) }
     const key = `${use} ${scope}`
     this.#used.add(key)
     const authority = this.#authorities.get(plan.authority)

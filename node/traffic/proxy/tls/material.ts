@@ -11,6 +11,8 @@ export interface KeyPairMaterial {
   readonly key: string
   /** DER of a fresh OCSP response to staple; absent: none. */
   readonly ocspResponse?: Uint8Array
+  /** Of the ACME CA that has issued it; absent: it was uploaded. */
+  readonly directory?: string
 }
 
 /** Certificate authorities to verify peers with. */

@@ -10,6 +10,8 @@ export interface SharedKeyPair {
   readonly fingerprint: string
   /** Undefined: the certificate has no readable subjectAltName extension. */
   readonly hosts: readonly string[] | undefined
+  /** As in `KeyPairMaterial`. */
+  readonly directory?: string | undefined
   readonly notBeforeEpochMs: number
   readonly notAfterEpochMs: number
   /** The chain, the key and the OCSP response. */
@@ -104,7 +106,7 @@ class SharedEntries<Source extends { readonly name: string }, Entry> {
   }
 }
 
-function shareKeyPair({ name, chain, key, ocspResponse }: KeyPairMaterial): SharedKeyPair {
+function shareKeyPair({ name, chain, key, ocspResponse, directory }: KeyPairMaterial): SharedKeyPair {
   const keyStart = Buffer.byteLength(chain)
   const ocspStart = keyStart + Buffer.byteLength(key)
   const bytes = new SharedArrayBuffer(ocspStart + (ocspResponse?.length ?? 0))
@@ -114,7 +116,8 @@ function shareKeyPair({ name, chain, key, ocspResponse }: KeyPairMaterial): Shar
   view.set(ocspResponse ?? [], ocspStart)
   const [leaf] = summariesOf(chain)
   const { dnsNames: hosts, notBeforeEpochMs = 0, notAfterEpochMs = Infinity } = leaf ?? {}
-  return { name, fingerprint: hash([chain, key]), hosts, notBeforeEpochMs, notAfterEpochMs, bytes, keyStart, ocspStart }
+  const fingerprint = hash([chain, key])
+  return { name, fingerprint, hosts, directory, notBeforeEpochMs, notAfterEpochMs, bytes, keyStart, ocspStart }
 }
 
 export function shareAuthority(authority: AuthorityMaterial): SharedAuthority {

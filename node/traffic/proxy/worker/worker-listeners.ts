@@ -48,15 +48,16 @@ export class WorkerListeners {
   async update(plans: readonly ListenerPlan[], pools: PoolSet, held?: readonly string[]): Promise<ListenerFailure[]> {
     const addresses = held && new Set(held)
     const isHeld = ({ isVip, address }: PlacePlan): boolean => !isVip || addresses?.has(address) !== false
-    const wanted = new Map<string, Wanted>()
+    // By slot, which stays with an HTTP listener that gets another name.
+    const wanted = new Map<number, Wanted>()
     for (const plan of plans) {
       const places = plan.places.filter(isHeld)
-      if (places.length > 0) wanted.set(plan.name, { plan, places, open: new Map(), former: [] })
+      if (places.length > 0) wanted.set(plan.slot, { plan, places, open: new Map(), former: [] })
     }
     const unwanted: Listening[] = []
     for (const listening of this.open) {
-      const { name, protocol } = listening.runtime.plan
-      const one = wanted.get(name)
+      const { slot, protocol } = listening.runtime.plan
+      const one = wanted.get(slot)
       const place = one?.places.find(({ address }) => address === listening.place.address)
       if (place === undefined || one!.plan.protocol !== protocol) unwanted.push(listening)
       else one!.open.set((listening.place = place).address, listening)
@@ -79,7 +80,7 @@ export class WorkerListeners {
 
   #dismiss(
     unwanted: readonly Listening[],
-    wanted: ReadonlyMap<string, Wanted>,
+    wanted: ReadonlyMap<number, Wanted>,
     pools: PoolSet,
     isHeld: (place: PlacePlan) => boolean,
   ): void {
@@ -90,7 +91,7 @@ export class WorkerListeners {
       for (const place of one.places) successors.set(endpointOf(place, one.plan), [one, place])
     for (const listening of unwanted) {
       const { place, runtime } = listening
-      const own = wanted.get(runtime.plan.name)
+      const own = wanted.get(runtime.plan.slot)
       // A moved listener is removed only after a new address is bound, so a failure leaves it. Not on a lost VIP.
       if (own !== undefined && moved.has(own) && isHeld(place)) {
         own.former.push(listening)

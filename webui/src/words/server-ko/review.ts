@@ -78,6 +78,8 @@ export const review: Translation<typeof reviewMessages> = {
   noCertificate: '리스너 {{listener}}에 {{host}}의 유효한 인증서가 없어 클라이언트에 TLS 오류가 발생합니다.',
   membersClosed: '풀 {{pool}}에 연결을 받는 멤버가 없어 클라이언트가 거부됩니다. {{server}}: {{cause}}',
   poolDown: '리스너 {{listener}}: 라우트 {{route}}이(가) 사용 가능한 멤버가 없는 풀 {{pool}}(으)로 트래픽을 보냅니다.',
+  stateExtended:
+    '사이트 {{site}}: 운영자가 {{path}}({{state}}) 상태를 설정한 항목에 합쳐지므로 이 사이트의 호스트에도 그 상태가 적용됩니다. 이를 피하려면 먼저 그 상태를 해제하십시오.',
   maintenanceNarrowed:
     '`sites`의 항목이 더 이상 모든 리스너에서 {{host}}에 적용되지 않으므로, 운영자의 점검 중에 방문자가 접속하게 됩니다. 점검이 끝난 뒤에 적용하세요.',
   serverEnabled:
