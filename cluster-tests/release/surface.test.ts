@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { fieldLevels } from '../../node/config/levels.ts'
+import { fieldLevels, type FieldLevel } from '../../node/config/levels.ts'
 import { scriptDeclarations } from '../../node/features/scripts/declarations.ts'
 import { mibText } from '../../node/features/snmp/mib/text.ts'
 import { commandLevel } from '../../node/state/level.ts'
@@ -27,12 +27,14 @@ test('each breaking change since the last release has its upgrade step in the ch
 })
 
 test('a configuration field that the last release lacks has the current command level', (t) => {
-  const withLevel = fieldLevels
-    .filter(({ level }) => level === commandLevel)
-    .map(({ field }) => field.slice(1).replaceAll('/[]', '[]').replaceAll('/', '.'))
+  const rules = fieldLevels.filter(({ level }) => level === commandLevel)
+  const pathOf = ({ field }: FieldLevel): string => field.slice(1).replaceAll('/[]', '[]').replaceAll('/', '.')
+  const withLevel = rules.map(pathOf)
+  // A field that has become an object has its level whatever it contains.
+  const objects = rules.filter(({ when, value }) => (when ?? value) === undefined).map(pathOf)
   const added = addedFields(newest, current, 'configuration')
   t.deepEqual(
-    added.filter((path) => !withLevel.includes(path)),
+    added.filter((path) => !withLevel.includes(path) && !objects.some((one) => path.startsWith(`${one}.`))),
     [],
   )
 })

@@ -18,7 +18,9 @@ export type { FieldLevel }
 
 const annotatedLevels = schemaFields().flatMap(({ path, schema }) => {
   const { level } = annotationsOf(schema)
-  return level === undefined ? [] : [{ field: path, level }]
+  // It is stored as the number in `retries`, which the last release reads (`format/pool-retries.ts`).
+  const when = path.endsWith('/poolRetries') && { when: () => false }
+  return level === undefined ? [] : [{ field: path, level, ...when }]
 })
 
 const isLongName = (name: unknown): boolean => String(name).length > 46

@@ -156,3 +156,45 @@ withBrowser('the WAF exclusions that an entry adds to its listener’s WAF can b
     t.like(fixture.current.document.sites, [{ waf: undefined, wafExclusions: undefined, certificate: 'shop' }])
   })
 })
+
+for (const [language, width, exact, response] of [
+  ['en', 1440, 'Exact path', 'Fixed response (410)'],
+  ['ko', 360, '정확히 일치', '고정 응답(410)'],
+] as const)
+  withBrowser(
+    `${language}: the table tells the entries for one path apart, and an edit keeps their conditions`,
+    async (t) => {
+      await opened({ language, width }, async ({ page, fixture, errors }) => {
+        const match = { methods: ['POST'], headers: [{ name: 'X-Beta', equals: '1' }] }
+        const paths = [
+          { path: '/v2', respond: { status: 410 } },
+          { path: '/v2', match, pool: 'shop', priority: 'low' },
+        ]
+        fixture.otherApplies((old) => withSiteEntry(old, { paths, routes: undefined }), 'store')
+        const before = fixture.current.document.sites![0]!.paths!
+        const apply = async (): Promise<void> => {
+          await page.getByTestId('site-apply').click()
+          await page.getByRole('dialog').waitFor({ state: 'detached' })
+        }
+        await page.goto('/sites/store.test')
+        const table = page.getByTestId('site-paths')
+        await table.getByText(response).waitFor()
+        await table.locator('[data-row*="methods=POST"]').getByTestId('path-edit').click()
+        await page.getByTestId('path-timeout').fill('5m')
+        await apply()
+        await page.getByTestId('site-add-path').click()
+        await page.getByTestId('path-path').fill('/')
+        await page.getByTestId('path-exact').check()
+        await page.getByTestId('path-kind').selectOption('respond')
+        await page.getByTestId('path-body').fill('ok')
+        await wholePage(page, `entry-exact-path-${language}`)
+        await apply()
+        await table.getByText(exact).waitFor()
+        const [plain, conditional, added] = fixture.current.document.sites![0]!.paths!
+        t.deepEqual([plain, conditional], [before[0], { ...before[1], timeouts: { serverIdle: '5m' } }])
+        t.like(added, { path: '/', exact: true, respond: { status: 200, body: 'ok' } })
+        t.true((await overflow(page)) <= 0)
+        t.deepEqual(errors, [])
+      })
+    },
+  )

@@ -43,7 +43,7 @@ const balance = annotated(Pool.properties.balance, { overrides: ['hash'] })
  * suggest that of its clients.
  */
 const poolSettings = {
-  ...withoutDefaults({ ...otherPoolFields, balance, poolRetries }),
+  ...withoutDefaults({ ...otherPoolFields, balance, poolRetries: annotated(poolRetries, { level: 12 }) }),
   healthCheck: partial(
     healthCheck,
     'As in a pool. By default, a request for the front page with the site’s first host must connect within 2 s, and get a status below 500 within 5 s. It is repeated after 2 s, or 1 s while the server is down. With a `path`, the status must be 200 to 399.',
