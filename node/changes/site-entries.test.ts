@@ -264,7 +264,7 @@ test('a derived pool or listener can be read and replaced, but not removed', asy
   await send('PUT', '/pools/shop', { ...pool, balance: 'least-connections', members: ['10.0.0.1:80'] })
   t.like(now(), { pools: [], sites: [{ balance: 'least-connections', servers: [{ address: '10.0.0.1' }] }] })
   t.like((await send('PUT', '/pools/shop', { ...pool, retries: -1 })).body, {
-    problems: [{ field: '/sites/0/retries' }],
+    problems: [{ field: '/sites/0/poolRetries' }],
   })
 
   const listener = (await send('GET', '/listeners/https')).body

@@ -445,6 +445,7 @@ export const fieldLabels: Readonly<Record<string, readonly [en: string, ko: stri
   poolMaintenance: ['Maintenance page of the pool', '풀의 점검 페이지'],
   poolMap: ['Pool map', '풀 맵'],
   poolName: ['Pool name', '풀 이름'],
+  poolRetries: ['Connection retries', '연결 재시도'],
   pools: ['Pools', '풀'],
   port: ['Port', '포트'],
   portEnd: ['Port range end', '마지막 포트'],
