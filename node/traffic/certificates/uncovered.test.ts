@@ -22,7 +22,7 @@ function findingsAt(watch: UncoveredHosts, nowMs: number, routes: object[], more
   const document = {
     vips: [],
     pools: [],
-    acme: { certificates: [{ name: 'ordered', hosts: ['new.test'] }] },
+    acme: { accounts: [], certificates: [{ name: 'ordered', hosts: ['new.test'] }] },
     listeners: [{ name: 'front', protocol: 'https', tls, routes, ...more }],
   }
   atOnce(watch.update(effectiveOf(document as unknown as ConfigurationDocument), certificates, nowMs))
