@@ -171,9 +171,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
       body: CanaryBody,
     },
     ({ params: { host }, body }, reply, expected) =>
-      apply(reply, expected, host, (draft) =>
-        inTurn(() => setCanary(draft, body, !hasRole(identityOfRequest(reply.request), 'operator'))),
-      ),
+      apply(reply, expected, host, (draft) => inTurn(() => setCanary(draft, body))),
   )
 
   routes.post(

@@ -15,11 +15,17 @@ const [old, next] = [servers.slice(0, 2), servers.slice(2)].map((pair) => pair.m
 const textsOf = (ports) => ports.map((port) => `127.0.0.1:${port}`)
 test.after.always(() => Promise.all(servers.map((server) => server.close())))
 
-async function startSite(t, persistence) {
+async function startSite(t, persistence, isShared = false) {
   const proxy = await TestProxy.start(2, { replicate: () => undefined })
   t.teardown(() => proxy.stop())
   const listen = [{ address: '127.0.0.1', httpPort: await freePort() }]
-  let document = valid({ sites: [{ name: 'shop', hosts: ['shop.test'], listen, servers: textsOf(old), persistence }] })
+  const site = (name, target) => ({ name, hosts: [`${name}.test`], listen, ...target })
+  const common = { name: 'common', members: textsOf(old), persistence }
+  let document = valid(
+    isShared
+      ? { pools: [common], sites: ['shop', 'blog'].map((name) => site(name, { pool: 'common' })) }
+      : { sites: [site('shop', { servers: textsOf(old), persistence })] },
+  )
   let [names, revision, visitorCount] = [noNames, 0, 0]
   const apply = async (changed) => {
     names = followRenames(expandedOf(document), expandedOf(changed), names)
@@ -75,3 +81,15 @@ test.serial('the visitors of a canary that is set to 0 leave it at once', async 
   await site.change((draft) => setCanary(draft, { servers: textsOf(next), percent: 0 }))
   for (const visitor of visitors) t.true(next.includes(visitor.server) && old.includes(await site.serverOf(visitor)))
 })
+
+for (const type of ['cookie', 'source'])
+  test.serial(
+    `a site that moves out of a shared pool keeps its ${type} sessions while the old servers drain`,
+    async (t) => {
+      const site = await startSite(t, { type }, true)
+      const visitors = await site.newVisitors(4)
+      await site.change((draft) => editSite(draft, { servers: textsOf(next) }))
+      for (const visitor of visitors.flatMap((one) => [one, one])) t.is(await site.serverOf(visitor), visitor.server)
+      for (const { server } of await site.newVisitors(4)) t.true(next.includes(server))
+    },
+  )

@@ -45,7 +45,7 @@ test('each right allows only its own fields', async (t) => {
 })
 
 test('any other difference refuses the whole change, and is named', async (t) => {
-  const { team, state, edited } = await prepareTeam(t.context)
+  const { admin, team, state, edited } = await prepareTeam(t.context)
   const edits: [string, Edit][] = [
     ['pools/shop/members/a/port', (next) => (poolIn(next, 'shop').members[0]!.port = 81)],
     ['pools/shop/members', setPool('shop', { members: [] })],
@@ -70,8 +70,10 @@ test('any other difference refuses the whole change, and is named', async (t) =>
     t.true(detail.includes(` ${path} needs`), detail)
   }
   t.is((await team.send('PUT', '/config', edited(raiseWeight('shop')), { 'haechi-manager': 'git' })).status, 403)
-  t.is((await team.send('PUT', '/sites/shop.test/canary', { pool: 'blog', percent: 5 })).status, 403)
   t.is(state.revision, 2)
+  t.is((await admin.send('POST', '/sites/shop.test/adopt')).status, 200)
+  t.is((await team.send('PUT', '/sites/shop.test/canary', { pool: 'blog', percent: 5 })).status, 403)
+  t.is(state.revision, 3)
 })
 
 test('a pool or route that also serves others is covered only when all of it is granted', async (t) => {

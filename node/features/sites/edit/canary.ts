@@ -1,7 +1,6 @@
 /** Sets the share of a site's requests that one pool gets. Pure. */
 import { modelPoolOf, poolNameOf, usualPoolName } from '../../../config/expansion/own-pools.ts'
 import { reweighed, targetOf } from '../../../config/expansion/targets.ts'
-import { usesTable } from '../../../config/rules/persistence.ts'
 import type { Pool, Route } from '../../../config/schema/document.ts'
 import type { EntryPath, SiteEntry } from '../../../config/schema/site.ts'
 import { isSticky } from '../../../config/schema/sticky.ts'
@@ -29,8 +28,7 @@ import {
   type Endpoint,
 } from './servers.ts'
 
-/** @param isByGrant the caller may change only weights, and no setting of a pool */
-export function setCanary(draft: SiteDraft, body: CanaryBody, isByGrant: boolean = false): void {
+export function setCanary(draft: SiteDraft, body: CanaryBody): void {
   const { percent, servers, finish = false } = body
   const { hosts, out } = draft
   if ((servers === undefined) === (body.pool === undefined))
@@ -58,7 +56,6 @@ export function setCanary(draft: SiteDraft, body: CanaryBody, isByGrant: boolean
   else if (finish) end(draft, name!, percent === 100, splits.includes(route!), field)
   else step(draft, name!, percent)
   if (name === undefined) return
-  if (!finish && !isByGrant && draft.entry !== undefined) shareSessions(draft)
   if (percent === 0) draft.trials.length = 0
   // The canary of an entry takes only the new visitors.
   if (percent === 100 && !finish && draft.entry?.canary?.percent !== 100)
@@ -130,19 +127,6 @@ function stepOnRoutes(draft: SiteDraft, splits: readonly Route[], name: string, 
   draft.set({ listeners })
 }
 
-/** Whether a pool can keep its own visitors and take over those of its canary. Table entries need a group for that. */
-const canMergeSessions = (pool: Pool): boolean =>
-  isSticky(pool) && (!usesTable(pool.persistence!) || pool.persistence!.group !== undefined)
-
-/** Gives the site's servers and its canary one persistence group, if `canMergeSessions` needs one. */
-function shareSessions(draft: SiteDraft): void {
-  const { name, servers, canary, persistence } = draft.entry!
-  if (servers === undefined || canary?.servers === undefined || persistence === undefined) return
-  if (!usesTable(persistence) || persistence.group !== undefined) return
-  const group = freeName(name, new Set(draft.document.pools.flatMap((pool) => pool.persistence?.group ?? [])))
-  draft.edit((entry) => ({ ...entry, persistence: { ...persistence, group } }))
-}
-
 /** @param isMain false: only some paths have the split */
 function end(draft: SiteDraft, name: string, takesOver: boolean, isMain: boolean, field: string): void {
   const entry = draft.entry!
@@ -156,13 +140,11 @@ function end(draft: SiteDraft, name: string, takesOver: boolean, isMain: boolean
   const ended = (next: typeof entry) => without(next, 'canary', ...(next.pools === undefined ? ['split'] : []))
   if (canary !== undefined && isMain && (winner === main?.name || (!takesOver && name === canary))) draft.edit(ended)
   else if (winner === canary && entry.canary?.servers !== undefined && entry.servers !== undefined) {
-    if (canMergeSessions(main!)) {
+    // Sessions follow their servers into the site's pool.
+    if (isSticky(main!)) {
       draft.edit(ended)
       setMembers(draft, mainPoolOf(draft)!, entry.canary.servers, defaultDrainMs)
-    } else {
-      if (isSticky(main!)) draft.out.warnings.push(siteMessages.sessionsEnd({ servers: serversOf(draft, main!) }))
-      draft.edit(() => ({ ...ended(entry), servers: entry.canary!.servers! }), field)
-    }
+    } else draft.edit(() => ({ ...ended(entry), servers: entry.canary!.servers! }), field)
   } else if (winner !== undefined && isMain) return moveToPool(draft, winner, field)
   draft.edit((next) =>
     withTargets(next, (part) => {

@@ -117,9 +117,8 @@ export function setMembers(draft: SiteDraft, shared: Pool, servers: readonly End
   // A script that repeats its list must not enable a server that may be drained for a patch.
   const isRepeated = added.length + unwanted.length === 0
   const returning = leaving.filter((one) => wanted.has(textOf(one)) && (!isRepeated || markOf(draft, shared, one)))
-  const isCopied = isShared(draft, shared)
   const nowMs = Date.now()
-  const keepsSessions = isSticky(shared) && !isCopied && drainMs !== 0
+  const keepsSessions = isSticky(shared) && drainMs !== 0
   const draining = keepsSessions ? replaced : []
   const isStillDraining = (one: Member): boolean =>
     keepsSessions && leaving.includes(one) && Date.parse(one.disableAt!) > nowMs
@@ -142,7 +141,6 @@ export function setMembers(draft: SiteDraft, shared: Pool, servers: readonly End
     if (list.length > 0) out.steps.push(step({ name, servers: list.map(textOf) }))
   if (draining.length > 0)
     out.steps.push(siteMessages.drainsServers({ servers: draining.map(textOf), time: formatDuration(drainMs) }))
-  else if (isSticky(shared) && isCopied) out.warnings.push(siteMessages.copyLosesSessions({ name: shared.name }))
   else if (isSticky(shared) && replaced.length > 0)
     out.warnings.push(siteMessages.sessionsEnd({ servers: replaced.map(textOf) }))
   const withdrawn = serving.filter((member) => wanted.has(textOf(member)) && member.state !== 'enabled')

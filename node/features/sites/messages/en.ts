@@ -75,7 +75,6 @@ export const siteMessages = defineMessages('site', {
   sessionsEnd: 'Visitors on {{servers}} lose their sessions, unless you let these servers drain.',
   poolSessionsEnd:
     'Visitors in pool {{name}} lose their sessions. To let the sessions drain first, give pool {{target}} 100% as a canary, and finish it later.',
-  copyLosesSessions: 'The sessions belong to the shared pool {{name}}, so the visitors of the site lose them.',
   invalidDrain: 'must be a duration of at most 720h, such as 30m',
   drainNeedsServers:
     'applies only to a list of servers; to drain a whole pool, give the new pool 100% as a canary, and finish it later',
@@ -98,8 +97,7 @@ export const siteMessages = defineMessages('site', {
   removesListener: 'Remove listener {{name}}.',
   removesAccount: 'Remove ACME account {{name}}.',
   removesVip: 'Remove VIP {{name}}.',
-  copiesPool:
-    'Other hosts keep pool {{name}}. The site gets a copy, {{copy}}, with its own sticky sessions and limits.',
+  copiesPool: 'Other hosts keep pool {{name}}. The site gets a copy, {{copy}}, with its own limits.',
   checkKeepsHost:
     'The health check of pool {{name}} still asks for {{host}}. Change it before the servers drop that name.',
   removesAlias: 'Also remove the name {{host}}.',

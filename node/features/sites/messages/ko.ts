@@ -79,7 +79,6 @@ export const site: Translation<typeof siteMessages> = {
   sessionsEnd: '{{servers}} 서버를 드레인하지 않으면 해당 서버의 방문자는 세션을 잃습니다.',
   poolSessionsEnd:
     '풀 {{name}}의 방문자는 세션을 잃습니다. 세션을 먼저 드레인하려면 풀 {{target}}에 카나리로 100%를 보내고 나중에 종료하세요.',
-  copyLosesSessions: '세션은 공유 풀 {{name}}에 속하므로 이 사이트의 방문자는 세션을 잃습니다.',
   invalidDrain: '30m처럼 720h 이하의 기간이어야 합니다',
   drainNeedsServers:
     '서버 목록에만 적용됩니다. 풀 전체를 드레인하려면 새 풀에 카나리로 100%를 보내고 나중에 종료하세요',
@@ -102,7 +101,7 @@ export const site: Translation<typeof siteMessages> = {
   removesAccount: 'ACME 계정 {{name}}을(를) 제거합니다.',
   removesVip: 'VIP {{name}}을(를) 제거합니다.',
   copiesPool:
-    '다른 호스트는 풀 {{name}}을(를) 계속 사용합니다. 이 사이트는 세션 유지와 한도가 분리된 복사본 {{copy}}을(를) 사용합니다.',
+    '다른 호스트는 풀 {{name}}을(를) 계속 사용합니다. 이 사이트는 한도가 분리된 복사본 {{copy}}을(를) 사용합니다.',
   checkKeepsHost:
     '풀 {{name}}의 헬스 체크가 여전히 {{host}}을(를) 요청합니다. 서버에서 이 이름을 없애기 전에 변경하세요.',
   removesAlias: '이름 {{host}}도 제거합니다.',
