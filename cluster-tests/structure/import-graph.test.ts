@@ -97,7 +97,7 @@ const rules = [
       path: '^(node|consensus|vip|cluster-tests)/',
       pathNot: [
         apiTypes,
-        '^node/config/(field-metadata|access-list-file|change/three-way|templates/\\w+|values/(compare|fields|host-patterns|listener-address|route-kinds|server-url|text))\\.ts$',
+        '^node/config/(field-metadata|access-list-file|change/three-way|templates/\\w+|values/(compare|fields|host-patterns|listener-address|route-kinds|server-url|site-path|text))\\.ts$',
         '^node/config/(expansion/(expand|origins|own-pools|site-routes|write-back)|inheritance/\\w+|revision/revision|sites/reach)\\.ts$',
         '^node/changes/effects/accept-query\\.ts$',
         '^node/traffic/certificates/file-text\\.ts$',
