@@ -112,7 +112,7 @@ test("an administrator's secret is compared for an administrator's token, and ne
   t.is((await plan('right')).code, 1)
 })
 
-test('bug: an export to a directory, to a missing folder or over references is a clear error', async (t) => {
+test('bug: an export to a directory, to a missing folder or over an unset variable is a clear error', async (t) => {
   const haechi = await withToken(t.context, ci)
   const { directory } = t.context
   mkdirSync(join(directory, 'repo'))
@@ -121,7 +121,7 @@ test('bug: an export to a directory, to a missing folder or over references is a
     ['repo', 2, /^error: repo is a directory/],
     ['new/', 2, /^error: new\/ is a directory/],
     ['nosuch/c.yaml', 1, /^error: nosuch\/c\.yaml cannot be written: ENOENT/],
-    ['c.yaml', 1, /^error: c\.yaml has !env or !file/],
+    ['c.yaml', 1, /^error: c\.yaml:5:\d+: .*!env TOKEN: the environment variable is not set/],
   ] as const) {
     const result = await haechi(`config export ${file}`)
     t.is(result.code, code)
@@ -130,6 +130,34 @@ test('bug: an export to a directory, to a missing folder or over references is a
   t.is(readFileSync(join(directory, 'c.yaml'), 'utf8'), shop)
   t.false(existsSync(join(directory, 'new')))
 })
+
+for (const role of ['operator', 'administrator'])
+  test(`an export by an ${role} keeps the secrets and references that the cluster has`, async (t) => {
+    const [haechi, administrator] = [
+      await withToken(t.context, { name: 'ci', role }),
+      await withToken(t.context, { name: 'all' }),
+    ]
+    const users = `[{name: kim, passwordHash: '{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ='}, {name: lee, password: long-enough-1}]`
+    const text = `${shop}    retries: 1   # as agreed\nauthProviders:\n  basic: [{name: staff, users: ${users}}]\n`
+    const exported = async (TOKEN: string) => {
+      write(t.context, 'c.yaml', text)
+      const result = await haechi('config export c.yaml', { TOKEN })
+      t.is((await administrator('config diff -f c.yaml --exit-code', { TOKEN })).code, 0, result.text)
+      return { printed: result.text, file: readFileSync(join(t.context.directory, 'c.yaml'), 'utf8') }
+    }
+    const changed = text.replace('2.2:80"}', '2.2:80"}, {name: c, address: 192.0.2.3, port: 80}')
+    write(t.context, 'new.yaml', changed)
+    const applied = await administrator('config apply -f new.yaml --yes', { TOKEN: 'first-token' })
+    t.is(applied.code, 0, applied.text)
+
+    const kept = await exported('first-token')
+    t.is(kept.file, changed)
+    t.notRegex(kept.printed, /another value/)
+    t.is(/passwordHash: stays as it is/.test(kept.printed), role === 'operator')
+    const { file, printed } = await exported('second-token')
+    t.is(file.replace(/"sealed:[\w-]+"/, '!env TOKEN'), changed)
+    t.regex(printed, /warning: c\.yaml: !env TOKEN had another value/)
+  })
 
 test('bug: the topic configuration reads the status that --wait needs, and nothing else of the topic cluster', async (t) => {
   const haechi = await withToken(t.context, ci)

@@ -9,7 +9,7 @@ import type { ConfigurationDocument } from './schema/document.ts'
 import { typedNetworks } from './typed-networks.ts'
 import { validateInput } from './typed.ts'
 import { validateDocument } from './validate.ts'
-import { updateYaml } from './change/yaml-update.ts'
+import { updateYaml } from './export/update.ts'
 import { parseYaml, readYaml } from './yaml/yaml.ts'
 
 // Each of these puts its argument on line 2.

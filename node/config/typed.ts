@@ -59,10 +59,7 @@ export function* inputSteps(
   { spelling, known, isFragment }: InputOptions = {},
 ): Steps<ValidationResult> {
   const normalizer = new Normalizer(spelling)
-  const document = isFields(value)
-    ? migrateInput(Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key))))
-    : value
-  const withParts = yield* mapParts(document, known?.stored, (part, place) => normalizer.part(part, place))
+  const withParts = yield* mapParts(migrated(value), known?.stored, (part, place) => normalizer.part(part, place))
   const normalized = normalizer.value(withParts, ConfigurationDocument as unknown as SchemaNode, '', '')
   const stated = isFields(normalized) ? mapNamedPools(normalized, normalized['sites'], withStatedDefaults) : normalized
   const result = yield* (isFragment === true ? schemaSteps : checkSteps)(stated, known)
@@ -77,6 +74,23 @@ export function* inputSteps(
     .map((problem): Problem => ({ ...problem, field: normalizer.typedField(problem.field) }))
     .filter(({ field }) => !explained.has(field))
   return { ok: false, problems: [...refused, ...others].slice(0, ProblemList.limit) }
+}
+
+const migrated = (value: unknown): unknown =>
+  isFields(value)
+    ? migrateInput(Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key))))
+    : value
+
+/** Normalizes a document or a part, without validating it. @returns with the JSON pointers of what it has refused */
+export function normalizeInput(
+  value: unknown,
+  spelling: InputOptions['spelling'],
+): { readonly value: unknown; readonly refused: readonly string[] } {
+  const normalizer = new Normalizer(spelling)
+  return {
+    value: normalizer.value(migrated(value), ConfigurationDocument as unknown as SchemaNode, '', ''),
+    refused: normalizer.refused.problems.map(({ field }) => field),
+  }
 }
 
 function* schemaSteps(value: unknown, known: Revision | undefined): Steps<ValidationResult> {

@@ -151,3 +151,13 @@ test('a change of the site that a redirect leads to is enough to make or end a l
     t.deepEqual(fieldsOf(revision), fields)
   }
 })
+
+test('a change of a map is enough to make a loop', (t) => {
+  const leadingTo = (value: string): object => ({
+    ...routed([{ hosts: ['a.test'], paths: ['/old'], ...to('${map.m}') }]),
+    maps: [{ name: 'm', key: '$path', entries: [{ prefix: '/old', value }] }],
+  })
+  const before = revisionOf(leadingTo('/new'))
+  t.deepEqual(fieldsOf(before), [])
+  t.deepEqual(fieldsOf(revisionOf(leadingTo('/old/new'), before), before), first)
+})

@@ -9,6 +9,7 @@ import type { Problem } from '../../config/schema/document.ts'
 import { isHttp } from '../../config/sites/reach.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import { incremental } from '../../config/values/per-part.ts'
+import { unnamed } from '../exposure/probes.ts'
 import { changedHosts, type Routing } from './changed-hosts.ts'
 import { Follower, type Chain, type Hop } from './follow.ts'
 import { methodOf, startsByHost, targetsOf, type Start } from './starts.ts'
@@ -57,7 +58,7 @@ function loopOf({ hops, loop }: Chain): Loop | undefined {
     listener: listener.name,
     route: route?.name,
     rule: rule && (route ?? listener).rules!.indexOf(rule),
-    urls: urls.map(({ origin, pathname }) => origin + pathname),
+    urls: urls.map(({ origin, pathname }) => (origin + pathname).replaceAll(unnamed, '*')),
   }
 }
 

@@ -8,7 +8,7 @@ import { mergeParts, parsePart, validatePart } from './merge.ts'
 import { planOf } from './plan.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { validateDocument, type ValidationResult, withoutDefaults } from '../validate.ts'
-import { updateYaml } from './yaml-update.ts'
+import { updateYaml } from '../export/update.ts'
 import { parseYaml, toYaml } from '../yaml/yaml.ts'
 
 const documentOf = (text: string): ConfigurationDocument => {
@@ -118,7 +118,10 @@ listeners:
 test('updating a partial file changes only the objects that it contains', (t) => {
   const part = 'pools:\n  - name: gone\n  - name: db # ours\n'
   const next = documentOf('haechi: 1\npools: [{ name: web }, { name: db, retries: 7 }]\nfailover: {}\n')
-  t.deepEqual(updateYaml(part, next, true), { ok: true, text: 'pools:\n  - name: db # ours\n    retries: 7\n' })
+  t.deepEqual(updateYaml(part, next, { isPart: true }), {
+    ok: true,
+    text: 'pools:\n  - name: db # ours\n    retries: 7\n',
+  })
 })
 
 test('updating a file preserves the aliases that still match, and expands the others', (t) => {
@@ -202,7 +205,7 @@ test('bug: a part with one webhook keeps the on-call pager; its export leaves th
   const namesIn = ({ alarms }: ConfigurationDocument): string[] => alarms!.webhooks.map(({ name }) => name)
   const both = merged(webhook('shop-chat'), merged(webhook('on-call')))
   t.deepEqual(namesIn(both), ['on-call', 'shop-chat'])
-  const exported = updateYaml(webhook('shop-chat').replace('1/shop', '1/old'), both, true)
+  const exported = updateYaml(webhook('shop-chat').replace('1/shop', '1/old'), both, { isPart: true })
   t.deepEqual(exported.ok && documentOf(exported.text), documentOf(webhook('shop-chat')))
   const pruned = atOnce(parsePart('alarms: {}', both, ['shop-*']))
   t.deepEqual(pruned.ok && namesIn(pruned.document), ['on-call'])
@@ -221,14 +224,14 @@ test('bug: a team’s part keeps the providers and monitors of another team, and
   const both = twoTeams()
   t.is(entryNames(both), 'shop wiki shop wiki')
   t.deepEqual(merged(teamFile('shop'), both), both)
-  const exported = updateYaml(teamFile('wiki').replace('/wiki', '/old'), both, true)
+  const exported = updateYaml(teamFile('wiki').replace('/wiki', '/old'), both, { isPart: true })
   t.regex(exported.ok ? exported.text : '', /192\.0\.2\.1\/wiki/)
   t.notRegex(exported.ok ? exported.text : 'shop', /shop/)
 })
 
 test('the export of a part gains no list that only another team uses', (t) => {
   const both = merged(`authProviders: { jwt: [{ name: api, secret: ${'s'.repeat(32)} }] }`, twoTeams())
-  const exported = updateYaml(teamFile('wiki').replace('/wiki', '/old'), both, true)
+  const exported = updateYaml(teamFile('wiki').replace('/wiki', '/old'), both, { isPart: true })
   t.notRegex(exported.ok ? exported.text : 'jwt', /jwt/)
 })
 

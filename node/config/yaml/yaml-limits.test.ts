@@ -6,7 +6,7 @@ import { parse, parseDocument, stringify } from 'yaml'
 import { randomness } from '../fixture/documents.ts'
 import { resolveAliases } from './yaml-aliases.ts'
 import { findExcess } from './yaml-limits.ts'
-import { updateYaml } from '../change/yaml-update.ts'
+import { updateYaml } from '../export/update.ts'
 import { parseYaml, readYaml, limitSteps } from './yaml.ts'
 
 const list = (item: string, count: number): string => `[${Array.from({ length: count }, () => item).join()}]`
