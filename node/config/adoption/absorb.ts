@@ -3,6 +3,7 @@ import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import { autoCertificate } from '../expansion/expanded-site.ts'
 import { ownPoolsOf, usualPoolName, withOwnPool } from '../expansion/own-pools.ts'
 import { hasRouting } from '../expansion/site-routes.ts'
+import { isLonger, webCheckTiming } from '../expansion/web-defaults.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../schema/document.ts'
 import type { Listen } from '../schema/site-routing.ts'
 import type { SiteEntry } from '../schema/site.ts'
@@ -41,6 +42,13 @@ export function withAnchorsMoved(
   return { ...document, sites }
 }
 
+/** A check without `connectTimeout` has its whole `timeout` to connect. A site must say that, because its default is shorter. */
+function withStatedConnectTimeout(pool: Pool): Pool {
+  const { type, timeout, connectTimeout = timeout } = pool.healthCheck
+  if ((type !== 'http' && type !== 'https') || !isLonger(timeout, webCheckTiming.connectTimeout)) return pool
+  return { ...pool, healthCheck: { ...pool.healthCheck, connectTimeout } }
+}
+
 /** @param names those of the sites that may change */
 export function* withOwnPools(
   document: ConfigurationDocument,
@@ -56,7 +64,7 @@ export function* withOwnPools(
 
   const absorbed = (given: SiteEntry): SiteEntry => {
     const take = <Owner>(pool: Pool | undefined, owner: (pool: Pool) => Owner | undefined): Owner | undefined => {
-      const next = pool?.members.length ? owner(pool) : undefined
+      const next = pool?.members.length ? owner(withStatedConnectTimeout(pool)) : undefined
       if (next !== undefined) pools.delete(pool!.name)
       return next
     }

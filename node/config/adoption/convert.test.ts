@@ -169,3 +169,28 @@ test('routes whose order is not that of paths stay routes, and so does a pattern
   )
   t.deepEqual(reached(result.document, 'a.test'), reached(document, 'a.test'))
 })
+
+test('a converted site keeps the checks and retries of its pools, whether they stay declared or become `servers`', (t) => {
+  const members = [{ name: 'one', address: '10.0.0.1', port: 80 }]
+  const published = {
+    healthCheck: { type: 'http', interval: '5s', timeout: '5s', downInterval: '1s' },
+    passiveHealth: { minimumClients: 3 },
+    retryDelay: '1s',
+    serveWhenSlow: true,
+    abortOnClose: true,
+  }
+  const routes = ['a', 'b'].map((name) => ({ name, hosts: [`${name}.test`], pool: name }))
+  const before = withRoutes(routes, {
+    pools: [
+      { name: 'a', members },
+      { name: 'b', members, ...published },
+    ],
+  })
+  const { document } = convert(before)
+  const [a, b] = before.pools
+  t.deepEqual(document.pools, [{ ...a, clear: ['all'] }])
+  t.deepEqual(expandedOf(document).pools, [
+    document.pools[0],
+    { ...b, healthCheck: { ...b.healthCheck, connectTimeout: '5s' } },
+  ])
+})

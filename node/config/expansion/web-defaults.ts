@@ -69,7 +69,7 @@ export function withWebDefaults(written: WrittenPool, frontPage: FrontPage | und
 }
 
 /** The console also expands a duration that is only half typed. */
-const isLonger = (a: string, b: string): boolean => (parseDuration(a) ?? 0) > (parseDuration(b) ?? 0)
+export const isLonger = (a: string, b: string): boolean => (parseDuration(a) ?? 0) > (parseDuration(b) ?? 0)
 
 function checkOf({ healthCheck: written = {}, tls }: WrittenPool, frontPage: FrontPage | undefined): HealthCheck {
   const webType = tls === undefined || tls.enabled === false ? 'http' : 'https'

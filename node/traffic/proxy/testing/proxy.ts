@@ -122,7 +122,7 @@ export class TestProxy {
   }
 
   static async start(workers = 1, more: Partial<ProxyOptions> = {}): Promise<TestProxy> {
-    const test = new TestProxy(workers, await freePort(), more)
+    const test = new TestProxy(workers, await freePort(), { accessLogPath: '/dev/null', ...more })
     await test.proxy.start()
     return test
   }
