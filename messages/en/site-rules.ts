@@ -16,8 +16,7 @@ export const siteRuleMessages = defineMessages('siteRule', {
     'differs from {{path}} only in a credential, which cannot identify a path; list both values in one `regex`, or use `routes`',
   conditionalRefusal:
     'a request can match another path first, and skip the rule that refuses it; move these conditions into the rule, or use `deny`',
-  refusalSkipped:
-    'another route can serve this path without the rules that refuse its requests; use `deny`, or move the rules to the site',
+  refusalSkipped: 'another route can serve requests that this path refuses; use `deny`, or a rule of the site',
   refusalAfterStop:
     'a rule of the site or of a shorter path stops the list before these refusals; remove its `stop`, or move the refusals before it',
   pathWildcard: 'paths are prefixes and "*" is not a wildcard: "/admin" also matches "/admin/users"',

@@ -172,3 +172,16 @@ test('a drain stays with the path and the canary that have its server, when a fi
     )
   }
 })
+
+test('bug: an operator cannot add a rule to the listener that edits what the conditions of a script test', (t) => {
+  const write = (paths: object[], rules?: object[]) =>
+    valid({
+      scripts: [{ name: 'check', source: 'export function onRequest() {}' }],
+      listeners: [{ name: 'web', address: '0.0.0.0', port: 80, ...(rules && { rules }) }],
+      sites: [{ name: 'shop', hosts: ['shop.test'], servers: ['10.0.0.1:80'], paths }],
+    })
+  const plain = { path: '/a', scripts: ['check'] }
+  const [conditional, rules] = [{ ...plain, match: header('X-A', '1') }, [{ removeHeader: 'X-A' }]]
+  t.false(mayChange({ role: 'operator' }, write([conditional]), write([conditional], rules)))
+  t.true(mayChange({ role: 'operator' }, write([plain]), write([plain], rules)))
+})

@@ -9,6 +9,7 @@ import { annotationsOf } from './schema/base/parts.ts'
 import type { ConfigurationDocument } from './schema/document.ts'
 import type { SiteEntry } from './schema/site.ts'
 import { isCatchAll } from './sites/route-hosts.ts'
+import { isRedirectedWhole } from './expansion/whole-redirect.ts'
 import { featureRules } from './feature-rules.ts'
 import { migrate, storedForm } from './format/migrate.ts'
 import { survivesDowngrade } from './format/replaced-groups.ts'
@@ -42,6 +43,13 @@ const longNameLevels: readonly FieldLevel[] = [
   { field: '/pools/[]/discover/[]/overrides/[]/name', when: isLongOverride },
 ].map((rule) => ({ ...rule, level: 12 }))
 
+/** In 0.8.0, the `redirect` of a site takes its paths and routes too. */
+const siteRedirectLevel: FieldLevel = {
+  field: '/sites/[]',
+  when: (value) => (value as SiteEntry).redirect !== undefined && !isRedirectedWhole(value as SiteEntry),
+  level: 12,
+}
+
 /** 0.8.0 accepts a site's `rewrite.prefix` only where a redirect or a route keeps it from having an effect. */
 const sitePrefixLevel: FieldLevel = {
   field: '/sites/[]',
@@ -60,6 +68,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   ...annotatedLevels,
   ...longNameLevels,
   sitePrefixLevel,
+  siteRedirectLevel,
   ...featureRules.flatMap(({ levels = [] }) => levels),
 ]
 

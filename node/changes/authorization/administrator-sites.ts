@@ -44,7 +44,11 @@ function detoursOf({ routes, rules = [] }: Listener, site: SitePolicy, document:
   const detours = [...entriesWith(routes, 'passthrough'), ...rewriting]
     .filter(([, route]) => hostsMayOverlap(route, { hosts: site.hosts }))
     .map(([, route]) => selectionOf(route, document))
-  return hasExceptions && rules.some(retargets) ? [...detours, rules, mapsReadBy(rules, document)] : detours
+  // A rule can edit what the conditions of a path test.
+  const isConditional = site.paths?.some((path) => path.match && (path.scripts || path.except?.includes('scripts')))
+  return (hasExceptions && rules.some(retargets)) || (isConditional && rules.length > 0)
+    ? [...detours, rules, mapsReadBy(rules, document)]
+    : detours
 }
 
 /** The first site or listener of `after` that changes which requests the scripts of a site get. */

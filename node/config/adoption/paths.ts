@@ -9,7 +9,7 @@ import type { EntryRoute } from '../schema/site-routing.ts'
 import type { EntryPath, SiteEntry } from '../schema/site.ts'
 import { sameValue } from '../values/compare.ts'
 import { without, type Fields } from '../values/fields.ts'
-import { isDenyRoute } from '../values/guards.ts'
+import { isDenyRoute, refusesByRule } from '../values/guards.ts'
 import { hasPathConditions, isPlainPath, pathKey } from '../values/site-path.ts'
 
 const actionNames = ['pool', 'pools', 'poolMap', 'split', 'redirect', 'respond', 'static']
@@ -29,6 +29,7 @@ export function selectorOf(route: EntryRoute): EntryPath | undefined {
     ...(exact.length > 0 && { exact: true }),
     ...(conditions && { match: conditions }),
   }
+  if (conditions && refusesByRule(route)) return undefined
   // `site adopt` turns the refusal of a prefix into `deny`, which also holds for other spellings and for unknown hosts.
   return isPlainPath(path) && (isDenyRoute(route) || paths.length === 0) ? undefined : path
 }

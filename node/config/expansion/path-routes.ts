@@ -3,13 +3,13 @@ import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { routeBodyLimitOf } from '../filters/resolve.ts'
 import { concerns, inherit } from '../inheritance/inherit.ts'
 import { shorterPaths } from '../inheritance/levels.ts'
-import { pathsMayOverlap } from '../overlap/overlap.ts'
+import { matchesPath, pathsMayOverlap } from '../overlap/overlap.ts'
 import type { Listener, Route } from '../schema/document.ts'
 import type { RewriteResponse } from '../schema/http.ts'
 import { isServing } from '../schema/maintenance.ts'
 import type { EntryPath, SiteEntry } from '../schema/site.ts'
 import { matchesAllPaths, nameLike, poolsOf } from '../sites/route-hosts.ts'
-import { ignoresCase, prefixOf, startsOf, takesAll } from '../sites/route-paths.ts'
+import { hasPattern, ignoresCase, prefixOf, startsOf, takesAll } from '../sites/route-paths.ts'
 import { guardingRules, setsPath } from '../sites/rule-effects.ts'
 import { without } from '../values/fields.ts'
 import { isDenyRoute, isEnabled, refusesByRule } from '../values/guards.ts'
@@ -64,7 +64,9 @@ export function withPathRoutes(
   for (const path of leastSpecificFirst(site.paths)) {
     const field = `/paths/${site.paths!.indexOf(path)}`
     const covering = drafts.filter(({ route, path: own }) =>
-      own === undefined ? isEnabled(route) && takesAll(route, prefixOf(path.path)) : coversUrls(own, path),
+      own === undefined
+        ? isEnabled(route) && takesAll(route, prefixOf(path.path))
+        : coversUrls(own, path) || (refusesEverySpelling(own) && coversSomeSpelling(own, path)),
     )
     const takers = covering.filter(({ conditions }) => conditions === undefined)
     const [parent] = takers
@@ -81,12 +83,34 @@ export function withPathRoutes(
           path,
           parent === undefined ? covering : covering.slice(0, covering.indexOf(parent) + 1),
         )
-    const position = covering[0] === undefined ? drafts.length : drafts.indexOf(covering[0])
-    if (refusesByRule(path) && (added.length === 0 || drafts.slice(0, position).some((one) => takesSome(one, path))))
+    const position = positionOf(path, drafts, covering[0])
+    if (refuses(path) && (added.length === 0 || drafts.slice(0, position).some((one) => skipsRefusal(one, path))))
       faults.push({ field, message: siteRuleMessages.refusalSkipped() })
     drafts.splice(position, 0, ...added.map((draft) => ({ ...draft, path, field })))
   }
   return drafts.map((draft) => ({ route: finished(site, draft), field: draft.field, before: draft.before }))
+}
+
+const refuses = (path: EntryPath): boolean => isDenyRoute(path) || refusesByRule(path)
+const refusesEverySpelling = (path: EntryPath): boolean => refuses(path) && path.match?.ignoreCase !== false
+
+/** `coversUrls` in any letter case, and with or without a final slash. */
+function coversSomeSpelling(outer: EntryPath, inner: EntryPath): boolean {
+  const folded = ({ path, exact }: EntryPath) => ({ path: prefixOf(path).toLowerCase() || '/', exact })
+  return coversUrls(folded(outer), folded(inner))
+}
+
+/**
+ * A path that decides what becomes of its requests also goes before the paths that may take them in another spelling.
+ * @param first the first route that has all its URLs
+ */
+function positionOf(path: EntryPath, drafts: readonly Draft[], first: Draft | undefined): number {
+  const usual = first === undefined ? drafts.length : drafts.indexOf(first)
+  let position = usual
+  if (hasTarget(path) || refuses(path))
+    for (let at = usual - 1; drafts[at]?.path !== undefined; at--)
+      if (coversSomeSpelling(drafts[at]!.path!, path)) position = at
+  return position
 }
 
 /** One of the site's `routes` that refuses or redirects may be what keeps clients from the servers behind it. */
@@ -96,9 +120,18 @@ function hides(site: SiteEntry, { route, field }: Draft, path: EntryPath): boole
   return poolsOf(route).length === 0 && route.static === undefined && !isNamed
 }
 
-/** Whether one of the site's `routes` can send requests for a path to servers or files. */
-const takesSome = ({ route, field }: Draft, { path }: EntryPath): boolean =>
-  field.startsWith('/routes/') && isEnabled(route) && isServing(route) && pathsMayOverlap(route, { paths: [path] })
+/**
+ * Whether an earlier route can serve requests that a path refuses. A response yields to a longer path, as any target
+ * does, and the response for `/` yields to everything.
+ */
+function skipsRefusal({ route, field, path: own }: Draft, path: EntryPath): boolean {
+  const prefix = prefixOf(path.path)
+  if (own !== undefined) return coversSomeSpelling(own, path)
+  if (!field.startsWith('/routes/') || !isEnabled(route) || !isServing(route)) return false
+  if (path.exact === true) return [prefix || '/', `${prefix}/`].some((one) => matchesPath(route, one))
+  if (!pathsMayOverlap(route, { paths: [path.path] })) return false
+  return refusesByRule(path) || (prefix !== '' && (hasPattern(route) || matchesPath(route, `${prefix}/`)))
+}
 
 type Addition = Omit<Draft, 'path' | 'field'>
 
@@ -179,7 +212,7 @@ function namesOf(site: SiteEntry, path: EntryPath): Pick<Route, 'name' | 'paths'
 function restOf(path: EntryPath, source: Route): string {
   const prefix = prefixOf(path.path)
   const starts = startsOf(source).map(prefixOf)
-  return prefix.slice(starts.find((start) => prefix.startsWith(start))?.length ?? 0)
+  return prefix.slice(starts.find((start) => prefix.toLowerCase().startsWith(start.toLowerCase()))?.length ?? 0)
 }
 
 /** The body limit of a path, if it is meant to replace a lower one of its route or listener. */
@@ -211,13 +244,16 @@ function withoutPathChanges(route: Route): Route {
 /** Gives a route the conditions of its path. One that refuses requests matches every spelling. */
 function finished(site: SiteEntry, { route: draft, field, path, conditions }: Draft): Route {
   if (path === undefined) return field === '' ? withUsedFields(draft) : draft
-  const refuses = isDenyRoute(path) || refusesByRule(path)
-  const ignoreCase = path.match?.ignoreCase ?? (refuses || ignoresCase(draft))
+  const ignoreCase = path.match?.ignoreCase ?? (refuses(path) || ignoresCase(draft))
+  // Servers answer HEAD as they answer GET.
+  const { methods = [] } = conditions ?? {}
+  const withHead = isDenyRoute(draft) && methods.includes('GET') && { methods: [...new Set([...methods, 'HEAD'])] }
   const match =
-    (conditions || ignoreCase) && completed<Match>(shapes.match, { ...conditions, ...(ignoreCase && { ignoreCase }) })
+    (conditions || ignoreCase) &&
+    completed<Match>(shapes.match, { ...conditions, ...withHead, ...(ignoreCase && { ignoreCase }) })
   const route = withUsedFields({ ...without(draft, 'match'), ...(match && { match }) })
   if (path.exact !== true) return route
   const other = path.path.endsWith('/') ? path.path.slice(0, -1) : `${path.path}/`
   const isTaken = other === '' || site.paths!.some((one) => one.exact === true && one.path === other && hasTarget(one))
-  return asExact(route, path.path, refuses && ignoreCase && !isTaken ? [other] : [])
+  return asExact(route, path.path, refusesEverySpelling(path) && !isTaken ? [other] : [])
 }

@@ -1,5 +1,6 @@
 import test from 'ava'
 import { withoutRedirect } from '../expansion/whole-redirect.ts'
+import { newerFields } from '../levels.ts'
 import { expandedOf } from '../testing/revisions.ts'
 import { validateInput } from '../typed.ts'
 import { validateDocument } from '../validate.ts'
@@ -21,4 +22,9 @@ test('a redirect that 0.8.0 has stored still takes the paths of its site, until 
 
 test('the paths of a site come before a redirect that is stored today', (t) => {
   t.deepEqual(targetsOf(loaded(storedForm(document, false))), ['old-api', 'new.test'])
+})
+
+test('bug: during an upgrade, a redirect with paths before it has to wait, and a stored one does not', (t) => {
+  t.deepEqual(newerFields(document, 11), [{ field: '/sites/0', level: 12 }])
+  t.deepEqual(newerFields(loaded(document), 11), [])
 })

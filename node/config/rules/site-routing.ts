@@ -5,14 +5,7 @@ import type { Expansion } from '../expansion/expand.ts'
 import { autoCertificate } from '../expansion/expanded-site.ts'
 import type { Home } from '../expansion/homes.ts'
 import { originOf } from '../expansion/origins.ts'
-import {
-  hasTarget,
-  firstExactHost,
-  modelPoolOf,
-  poolNameOf,
-  targetOwnerOf,
-  type ServerOwner,
-} from '../expansion/own-pools.ts'
+import { firstExactHost, modelPoolOf, poolNameOf, targetOwnerOf, type ServerOwner } from '../expansion/own-pools.ts'
 import { poolSettingNames, routeKindsByField, routeSettingNames, routingFieldNames } from '../expansion/shapes.ts'
 import { followsSite, hasRouting } from '../expansion/site-routes.ts'
 import { inherit } from '../inheritance/inherit.ts'
@@ -59,8 +52,7 @@ function checkEntry(site: SiteEntry, field: string, out: ProblemList): void {
     checkCanary(site, owner, at, out)
   }
   for (const [path, at] of pathsOf(site, field)) {
-    if (hasPathConditions(path) && !hasTarget(path) && refusesByRule(path))
-      out.add(`${at}/match`, siteRuleMessages.conditionalRefusal())
+    if (hasPathConditions(path) && refusesByRule(path)) out.add(`${at}/match`, siteRuleMessages.conditionalRefusal())
     checkRefusals([site, ...shorterPaths(site, path)], path, at, out)
   }
   if (site.listen !== undefined && site.listeners !== undefined)

@@ -28,6 +28,8 @@ export interface Layer {
 export interface PathMatch {
   readonly path: SitePath
   readonly isExact: boolean
+  /** The request met its conditions only before rules edited it, so the path has nothing but its guards. */
+  readonly onlyGuards?: true
 }
 
 const guardKeys: ReadonlySet<string> = new Set([...siteGuardNames, 'status'])
@@ -84,7 +86,7 @@ export function layersOf(
       if (structuralKeys.has(key) || lifted.has(key)) return false
       if (guardKeys.has(key)) return isEnabled(value)
       // Another spelling gets no cache or CORS rule, but cannot evade a header edit or a filter that is turned off.
-      return !isDerived && (isExact || key === 'headers' || !isEnabled(value))
+      return !isDerived && paths[at - 1]?.onlyGuards !== true && (isExact || key === 'headers' || !isEnabled(value))
     })
     return { id: layerIdOf(site, path), site, path, isDerived, isExact, settings }
   })

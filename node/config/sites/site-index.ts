@@ -11,10 +11,13 @@ export class SiteIndex {
   readonly byHost = new Map<string, SitePolicy[]>()
   readonly byName = new Map<string, SitePolicy>()
   readonly hasWildcards: boolean = false
+  /** Some path has `match`. */
+  readonly hasConditions: boolean = false
 
   constructor(sites: readonly SitePolicy[]) {
     for (const site of sites) {
       this.byName.set(site.name, site)
+      this.hasConditions ||= site.paths?.some(({ match }) => match !== undefined) === true
       for (const written of site.hosts) {
         const host = written.toLowerCase()
         this.byHost.set(host, [...(this.byHost.get(host) ?? none), site])

@@ -241,6 +241,42 @@ test('a guard with conditions holds whichever other path serves the request, and
   t.deepEqual([at('GET /short'), at('GET /trace'), at('GET /?debug')], ['a', '403', '403'])
 })
 
+test('bug: a path in another spelling does not take the requests that a path refuses', (t) => {
+  const slow = 'timeouts: {request: 5m}'
+  for (const refusal of ['respond: {status: 403}', 'rules: [{respond: {status: 403}}]'])
+    for (const [other, own, request] of [
+      [`{path: /Admin, ${slow}}`, 'path: /admin/secret', 'GET /admin/secret'],
+      [`{path: /Admin, ${slow}}`, 'path: /admin', 'GET /admin'],
+      [`{path: /Admin/a, ${slow}}`, 'path: /admin', 'GET /admin/a'],
+      [`{path: /admin/, exact: true, ${slow}}`, 'path: /admin, exact: true', 'GET /admin/'],
+    ])
+      for (const paths of [
+        [other, `{${own}, ${refusal}}`],
+        [`{${own}, ${refusal}}`, other],
+      ]) {
+        const at = siteWith('pool: a', ...paths)
+        t.deepEqual([at(request), at('GET /b')], ['403', 'a'], paths.join())
+      }
+  t.is(siteWith('pool: a', `{path: /Api, ${slow}}`, '{path: /api/v2, pool: b}')('GET /api/v2'), 'b')
+})
+
+test('bug: a refusal that another path or a pattern would skip is not accepted', (t) => {
+  const php = "pool: a, routes: [{name: php, match: {pathRegex: '[.]php$'}, pool: b}]"
+  t.regex(problemsOf(php, '{path: /admin, respond: {status: 403}}'), /^\/sites\/0\/paths\/0: another route/)
+  t.regex(problemsOf('pool: a', `{path: /a, ${post}, pool: a, rules: [{respond: {status: 403}}]}`), /0\/match: /)
+  for (const path of [
+    'path: /, respond: {status: 404}',
+    'path: /a.ico, exact: true, respond: {status: 404}',
+    'path: /a, deny: true',
+  ])
+    t.is(problemsOf(php, `{${path}}`), '', path)
+})
+
+test('bug: a response that refuses GET also refuses HEAD', (t) => {
+  const at = siteWith('pool: a', '{path: /a, match: {methods: [GET]}, respond: {status: 403}}')
+  t.deepEqual([at('GET /a'), at('HEAD /a'), at('POST /a')], ['403', '403', 'a'])
+})
+
 test('paths that match the same requests, and settings that could have no effect, are refused', (t) => {
   const twice = problemsOf(
     'pool: a',

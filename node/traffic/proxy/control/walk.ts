@@ -227,6 +227,7 @@ export class Walker {
     const defaults = listenerDefaultsOf(listener, plans.slotsWith(listener.pool === undefined ? [] : [listener.pool]))
     this.matcher = this.matcherOf(this.#routePlans, defaults)
     this.rules = new RequestRules({ ...defaults, routes: this.#routePlans, rules: rulePlansOf(rules) }, this.matcher)
+    this.rules.keepsArrival = sites?.index.hasConditions === true
     this.rules.onApplied = onRule && ((index, plan, head) => onRule(index, plan && routes.get(plan), head))
   }
 

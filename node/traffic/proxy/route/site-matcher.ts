@@ -6,6 +6,7 @@ import type { SiteIndex } from '../../../config/sites/site-index.ts'
 import { hasPathConditions, leastSpecificFirst } from '../../../config/values/site-path.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
+import { headBeforeRules } from '../http/message/before-rules.ts'
 import { hostNameIn, ruleReply, type Matcher, type RuleCache } from './matcher.ts'
 import { Fit, PathConditions, type TestedRequest } from './path-conditions.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
@@ -39,6 +40,7 @@ const refusingSite: SitePolicy = { name: 'unknown-hosts', hosts: [], paths: [{ p
 class PreparedPath {
   readonly exact: PathMatch
   readonly otherSpelling: PathMatch
+  readonly onArrival: PathMatch
   readonly rules: PathRules
   readonly #prefix: Uint8Array
   /** Undefined: it has no conditions. A replay tests them in its own way. */
@@ -48,6 +50,7 @@ class PreparedPath {
     const prefix = path.path.replace(/\/+$/, '')
     this.exact = { path, isExact: true }
     this.otherSpelling = { path, isExact: false }
+    this.onArrival = { path, isExact: false, onlyGuards: true }
     this.#prefix = ascii(path.exact ? path.path : prefix)
     this.#conditions = hasPathConditions(path) ? new WeakMap() : undefined
     // As broad as a deny route that ignores case. Many servers also ignore a final slash.
@@ -137,6 +140,8 @@ export class SiteMatcher {
   readonly #readings: RequestPath[] = []
   #readingCount = 0
   #scratch: Uint8Array | undefined
+  /** The latest request that rules have run on, as it was before. */
+  #arrived: { readonly text: string; readonly head: Head | undefined } | undefined
 
   constructor(listener: PolicyListener, index: SiteIndex) {
     this.#listener = listener
@@ -242,7 +247,10 @@ export class SiteMatcher {
       for (const path of site.paths) {
         if (!this.#matches(path.rules)) continue
         const fit = path.fit(request, target, start, targetEnd)
-        if (fit === Fit.none) continue
+        if (fit === Fit.none) {
+          if (this.#metOnArrival(path, request!)) policy = policy.with(path.onArrival)
+          continue
+        }
         const normal = this.#readings[0]!
         const isExact =
           fit === Fit.all &&
@@ -252,6 +260,17 @@ export class SiteMatcher {
       }
     }
     return policy
+  }
+
+  /** Whether a request met the conditions of a path before rules edited its headers or its query. */
+  #metOnArrival(path: PreparedPath, request: TestedRequest): boolean {
+    const { beforeRules, variables } = request.head
+    if (beforeRules === undefined) return false
+    if (this.#arrived?.text !== beforeRules) this.#arrived = { text: beforeRules, head: headBeforeRules(request.head) }
+    const { head } = this.#arrived
+    if (head === undefined) return true
+    head.variables = variables
+    return path.fit({ ...request, head }, head.buffer, head.targetStart, head.targetEnd) !== Fit.none
   }
 
   #sitesOf(host: string): readonly PreparedSite[] {

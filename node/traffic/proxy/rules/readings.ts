@@ -1,8 +1,8 @@
 /** Copies of an ambiguous request, each spelled as one kind of member reads it. Pure. */
 import { canonicalPath } from '../../../config/values/path.ts'
-import { ascii } from '../http/message/bytes.ts'
+import { headBeforeRules } from '../http/message/before-rules.ts'
 import { replaceInTarget } from '../http/message/edit-head.ts'
-import { Head, maxTargetBytes } from '../http/message/head.ts'
+import { maxTargetBytes, type Head } from '../http/message/head.ts'
 import { otherReadings } from '../route/path-rules.ts'
 import { normalize, pathEndOf } from '../route/path.ts'
 
@@ -34,11 +34,8 @@ export function withPath(head: Head, path: string): Head | undefined {
 
 /** The request before its rules, with this path and with the headers that filters have set. */
 export function beforeRulesAt(head: Head, path: string): Head | undefined {
-  const bytes = ascii(head.beforeRules!)
-  const lines = bytes.reduce((count, byte) => (byte === 0x0a ? count + 1 : count), 0)
-  const before = new Head(lines)
-  if (before.parseRequest(bytes, 0, bytes.length, lines) !== 0) return undefined
-  before.major = head.major
+  const before = headBeforeRules(head)
+  if (before === undefined) return undefined
   before.addLines(head.added.subarray(0, head.addedLength))
   return withPath(before, path)
 }

@@ -62,6 +62,8 @@ function namesOtherPaths(head: Head): boolean {
 export class RequestRules {
   /** Called after each rule that applied to the literal reading. @param route undefined: a rule of the listener */
   onApplied: ((index: number, route: RoutePlan | undefined, head: Head) => void) | undefined = undefined
+  /** The paths of sites have conditions, whose guards also hold for the request as it arrived. */
+  keepsArrival = false
   readonly #listener: RuledListener
   readonly #matcher: Matcher
   readonly #view: RequestView
@@ -86,7 +88,7 @@ export class RequestRules {
     if (plans === undefined) return undefined
     const list = this.#lists.get(plans) ?? this.#prepare(plans, route)
     const view = this.#view
-    if (list.keepsRequest || namesOtherPaths(head))
+    if (list.keepsRequest || (this.keepsArrival && route === undefined) || namesOtherPaths(head))
       head.beforeRules ??= head.buffer.toString('latin1', head.start, head.end)
     list.reveal(head)
     view.use(head, client, route, ids)

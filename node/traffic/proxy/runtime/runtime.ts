@@ -156,6 +156,7 @@ export class ListenerRuntime {
   /** @returns whether `sites` was replaced */
   #matchSites(): boolean {
     const index = this.plan.protocol === 'http' ? this.#runtime.sites : undefined
+    this.rules.keepsArrival = index?.hasConditions === true
     if (index === this.sites?.index) return false
     this.sites = index && new SiteMatcher(this.plan, index)
     return true

@@ -18,8 +18,7 @@ export const siteRule: Translation<typeof siteRuleMessages> = {
     '{{path}} 경로와 자격 증명만 다르며, 자격 증명으로는 경로를 구별할 수 없습니다. 두 값을 하나의 `regex`에 쓰거나 `routes`를 사용하세요',
   conditionalRefusal:
     '요청이 다른 경로에 먼저 일치하면 거부 규칙을 건너뛸 수 있습니다. 이 조건을 규칙 안으로 옮기거나 `deny`를 사용하세요',
-  refusalSkipped:
-    '다른 라우트가 거부 규칙을 거치지 않고 이 경로를 처리할 수 있습니다. `deny`를 사용하거나 규칙을 사이트로 옮기세요',
+  refusalSkipped: '이 경로가 거부하는 요청을 다른 라우트가 처리할 수 있습니다. `deny`나 사이트의 규칙을 사용하세요',
   refusalAfterStop:
     '사이트나 더 짧은 경로의 규칙이 이 거부 규칙보다 먼저 목록을 끝냅니다. 그 규칙의 `stop`을 지우거나 거부 규칙을 그 앞으로 옮기세요',
   pathWildcard: '경로는 접두사이며 "*"는 와일드카드가 아닙니다. "/admin"은 "/admin/users"에도 일치합니다',

@@ -140,14 +140,17 @@ export class OtherPaths {
     const prefixes = [target, this.#rewritten(this.#match(target, method)) ?? target, this.#target].flatMap((one) =>
       prefixesOf(one.replace(/\?.*/, ''), Reading.ignoreCase),
     )
-    if (method !== this.#method && guarded.isGuarded(this.#probe, this.#client, ascii(this.#target))) return true
-    return guarded.paths.some((path) => {
+    const below = guarded.paths.filter((path) => {
       const canonical = canonicalPath(path, Reading.ignoreCase)
-      return (
-        prefixes.some((prefix) => canonical.startsWith(prefix)) &&
-        guarded.isGuarded(this.#probe, this.#client, ascii(path))
-      )
+      return prefixes.some((prefix) => canonical.startsWith(prefix))
     })
+    const probe = this.#probe
+    const own = probe.method
+    probe.method = method
+    const paths = method === this.#method ? below : [this.#target, ...below]
+    const isGuarded = paths.some((path) => guarded.isGuarded(probe, this.#client, ascii(path)))
+    probe.method = own
+    return isGuarded
   }
 
   /** Tests a target and the route paths below it. */
