@@ -2,6 +2,7 @@
 import { isCollection, isMap, isNode, isScalar, isSeq, visit } from 'yaml'
 import type { Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml'
 import { clearKey } from '../change/merge.ts'
+import { clearedBy } from '../inheritance/inherit.ts'
 import { pointerToken } from '../schema/complete.ts'
 import { isExtensionKey, normalizeEntry } from '../typed.ts'
 import { isFields, type Fields } from '../values/fields.ts'
@@ -68,6 +69,7 @@ export class Editor {
 
   #updateMap(map: YAMLMap, slot: Slot): void {
     const [now, typed] = [slot.now as Fields, isFields(slot.typed) ? slot.typed : {}]
+    if (slot.name === 'pools' && this.#removeStatedDefaults(map, typed, now)) return
     const needed = readerAt(slot).strip(now) as Fields
     const slotOf = (name: string): Slot => ({
       schema: slot.schema.properties![name]!,
@@ -98,6 +100,26 @@ export class Editor {
       const pair = this.#document.createPair(this.#nodeOf(name), this.#make(slotOf(name), undefined)) as Pair
       map.items.splice(map.items.findLastIndex(({ key }) => before.has(nameOf(key))) + 1, 0, pair)
     }
+  }
+
+  /**
+   * A default that a site's pool states, such as `type: tcp`, stands for an entry of its `clear`, and must go with that entry.
+   * @returns whether the map has changed; the next round does the rest
+   */
+  #removeStatedDefaults(pool: YAMLMap, typed: Fields, now: Fields): boolean {
+    const [before, after] = [clearedBy(typed), clearedBy(now)]
+    if (!Array.isArray(before) || after.includes('all')) return false
+    const pairIn = (map: unknown, name: string): Pair | undefined =>
+      isMap(map) ? pairsOf(map, noAliases).find(({ key }) => nameOf(key) === name) : undefined
+    let hasRemoved = false
+    for (const field of before.filter((one) => typeof one === 'string' && !after.includes(one))) {
+      const [first, second] = field.split('.') as [string, string?]
+      const [owner, name] = second === undefined ? [pool, first] : [pairIn(pool, first)?.value, second]
+      if (pairIn(owner, name) === undefined) continue
+      this.#remove(owner as YAMLMap, name)
+      hasRemoved = true
+    }
+    return hasRemoved
   }
 
   #remove(map: YAMLMap, name: string): void {

@@ -5,7 +5,7 @@ import { randomness } from '../fixture/documents.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { validateInput } from '../typed.ts'
 import { referenceTags, resolveReferences, type ReadReference } from '../yaml/references.ts'
-import { readYaml } from '../yaml/yaml.ts'
+import { parseYaml, readYaml } from '../yaml/yaml.ts'
 import { mapSecrets } from './meaning.ts'
 import { updateYaml } from './update.ts'
 
@@ -198,4 +198,11 @@ test('any file comes back with the lines of all unchanged fields, and means what
     }),
     randomness(t, 300),
   )
+})
+
+test('bug: a default that the pool of a site states stays as it is written, and goes with its `clear`', (t) => {
+  const file = (check, members = '') =>
+    `pools:\n  - {name: a, members: [10.0.0.1:80${members}], healthCheck: {${check}}}\nsites:\n  - {name: w, hosts: [a.test], pool: a}\n`
+  for (const next of [file('type: tcp', ', 10.0.0.2:80'), file('type: tcp, fall: 4'), file('fall: 4'), file('')])
+    t.deepEqual(updateYaml(file('type: tcp'), parseYaml(next).document), { ok: true, text: next })
 })

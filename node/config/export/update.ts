@@ -3,6 +3,7 @@ import { isMap, visit, type Document } from 'yaml'
 import { clearKey, mergeParts } from '../change/merge.ts'
 import { objectLists } from '../change/plan.ts'
 import { sectionsOfParts, statedBy } from '../change/sections.ts'
+import { mapNamedPools, withStatedDefaults } from '../expansion/named-pools.ts'
 import { namedPath } from '../schema/annotated-texts.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { normalizeInput, validateInput } from '../typed.ts'
@@ -94,7 +95,8 @@ export function updateYaml(written: string, document: ConfigurationDocument, opt
     const copies = expandAliases(tree, reading.aliases)
     const editor = new Editor(tree, refused)
     const said = asTyped(now as ConfigurationDocument)
-    editor.update(tree.contents, { ...root, field: '', typed: sealed(value, options), now, said })
+    const typed = mapNamedPools(sealed(value, options) as Fields, document.sites, withStatedDefaults)
+    editor.update(tree.contents, { ...root, field: '', typed, now, said })
     if (!editor.hasChanged) {
       const result = text === original ? written : text.replaceAll('\n', /\r\n?|\n/.exec(written)?.[0] ?? '\n')
       return { ok: true, text: result, ...(replaced.length > 0 && { replaced }) }

@@ -19,20 +19,32 @@ interface Comparison {
 
 const keyOf = ({ purpose, text }: Secret): string => `${purpose} ${text}`
 
+/** The secrets in the same place, and then, in their order, those of one purpose whose places were renamed. */
+function pairsOf(secrets: readonly (Secret & { readonly path: string })[], document: ConfigView['document']): Pair[] {
+  const byPath = Map.groupBy(secrets, ({ path }) => path)
+  const pairs: Pair[] = []
+  const unpaired: Secret[] = []
+  mapSecrets(document, (stored) => {
+    const written = byPath.get(namedPath(document, stored.field))?.shift()
+    if (written === undefined) unpaired.push(stored)
+    else pairs.push({ written, stored })
+    return stored.text
+  })
+  const byPurpose = Map.groupBy([...byPath.values()].flat(), ({ purpose }) => purpose)
+  for (const stored of unpaired) {
+    const written = byPurpose.get(stored.purpose)?.shift()
+    if (written !== undefined) pairs.push({ written, stored })
+  }
+  return pairs
+}
+
 /** It asks as `config diff` would: a secret is the stored one if writing it in that one's place changes nothing. */
 export async function compareSecrets(
   api: Connection,
   secrets: readonly (Secret & { readonly path: string })[],
   { document, revision }: ConfigView,
 ): Promise<Comparison> {
-  const byPath = Map.groupBy(secrets, ({ path }) => path)
-  const pairs: Pair[] = []
-  mapSecrets(document, (stored) => {
-    const written = byPath.get(namedPath(document, stored.field))?.shift()
-    if (written !== undefined && written.text !== stored.text) pairs.push({ written, stored })
-    return stored.text
-  })
-
+  const pairs = pairsOf(secrets, document).filter(({ written, stored }) => written.text !== stored.text)
   const uncompared: string[] = []
   /** Few secrets differ, so it asks for all at once, and then for each half. */
   async function keptAmong(some: readonly Pair[]): Promise<readonly Pair[]> {
