@@ -1,6 +1,7 @@
 /** The console in a browser: the policy and the exposure on the page of a site. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
+import { inherit } from '../../node/config/inheritance/inherit.ts'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { opened, overflow, settled, screenshot, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
 import { demand } from '../../testing/demands.ts'
@@ -181,10 +182,10 @@ withBrowser('dialogs edit the policy of a site, and a provider is created in pla
     t.like(sites?.[0], {
       hosts: ['api.example.com'],
       cache: { enabled: false },
-      waf: { mode: 'block' },
       auth: { provider: 'basic' },
       rateLimit: { requests: 100 },
     })
+    t.like(inherit('waf', [listeners[0], sites?.[0]]), { mode: 'block' })
     t.deepEqual(listeners[0], before)
     t.deepEqual([authProviders?.oidc, authProviders?.basic[0]?.users[0]?.name], [[], 'tester'])
     t.deepEqual(withoutPreviews(errors), [])
