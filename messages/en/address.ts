@@ -43,4 +43,5 @@ export const addressMessages = defineMessages('address', {
   hasPath: '"{{text}}" has a path or query; remove it',
   hasCredentials: 'must not contain a user name or password',
   mixedSchemes: 'the servers must all use HTTP or all use HTTPS',
+  canaryScheme: 'write only the host and port: this canary uses TLS if the servers whose share it takes do',
 })

@@ -29,7 +29,10 @@ export function withTypedServers(owner: Fields, field: string, refused: ProblemL
     if (typeof item !== 'string') return item
     const server = readServer(item, usual)
     if ('code' in server) return refused.add(`${field}/servers/${at}`, server) ?? item
-    if ((scheme ??= server.scheme) !== server.scheme)
+    // The scheme would have no effect, and the requests could go out in clear.
+    if (!isKnown && site !== undefined && 'path' in site && /^\s*https:/i.test(item))
+      refused.add(`${field}/servers/${at}`, addressMessages.canaryScheme())
+    else if ((scheme ??= server.scheme) !== server.scheme)
       refused.add(`${field}/servers/${at}`, addressMessages.mixedSchemes())
     const name = freeName(serverName(server), names)
     names.add(name)

@@ -208,6 +208,11 @@ for (const [title, text, expected] of [
     'sites: [{name: a, hosts: [a.test], servers: [10.0.0.1:80/app]}]',
     /^\/sites\/0\/servers\/0: .*has a path/,
   ],
+  [
+    'an HTTPS canary for the servers that a path inherits',
+    "sites: [{name: a, hosts: [a.test], servers: [b:80], paths: [{path: /x, canary: {servers: ['https://c'], percent: 1}}]}]",
+    /^\/sites\/0\/paths\/0\/canary\/servers\/0: write only the host and port/,
+  ],
   ['servers and a pool', 'sites: [{name: a, hosts: [a.test], pool: b, servers: [10.0.0.1:80]}]', /^\/sites\/0\/pool: /],
   [
     'sticky sessions without servers',

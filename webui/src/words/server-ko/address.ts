@@ -44,4 +44,5 @@ export const address: Translation<typeof addressMessages> = {
   hasPath: '"{{text}}"에서 경로와 쿼리를 제거하세요',
   hasCredentials: '사용자 이름이나 비밀번호를 포함할 수 없습니다',
   mixedSchemes: '서버는 모두 HTTP이거나 모두 HTTPS여야 합니다',
+  canaryScheme: '호스트와 포트만 쓰세요. 이 카나리는 트래픽을 나눠 받는 기존 서버가 TLS를 쓰면 TLS를 씁니다',
 }
