@@ -6,6 +6,9 @@ import type { ChangeContext } from './context.ts'
 import { checkChange } from './plan.ts'
 import { submitChange } from './submit.ts'
 
+/** With the author `system`, it marks these revisions in the history. */
+export const endedDrainsComment = 'Remove drained servers'
+
 export class EndedDrains {
   readonly #context: ChangeContext
   #isBusy = false
@@ -30,7 +33,7 @@ export class EndedDrains {
     this.#isBusy = true
     try {
       const actor = { name: 'system', from: '', node: context.selfId }
-      await submitChange(context, checked, { kind: 'config-apply', actor, comment: 'Remove drained servers' })
+      await submitChange(context, checked, { kind: 'config-apply', actor, comment: endedDrainsComment })
     } finally {
       this.#isBusy = false
     }

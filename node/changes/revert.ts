@@ -7,6 +7,7 @@ import type { Overlap } from '../config/change/three-way.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import { inSlices, inTurn } from '../base/slices/slices.ts'
 import { emptyDocument } from './validation.ts'
+import { endedDrainsComment } from './ended-drains.ts'
 import { atOnce } from '../base/slices/steps.ts'
 import { documentAt, madeFrom, type Draft } from './rebase.ts'
 import { hasSameUserObjects } from '../config/change/rebase.ts'
@@ -56,6 +57,8 @@ export async function revertDraft(revision: number, context: ClusterContext): Pr
 /** The newest revision of `manager`, or else the newest by a person or by the caller's own API token. */
 export function undoTarget(state: ClusterState, caller: string, manager: string | undefined): HistoryEntry | undefined {
   const isTarget = ({ revision, author, comment, manager: recorded }: HistoryEntry): boolean => {
+    // Removing drained servers only completes an earlier change.
+    if (author === 'system' && comment === endedDrainsComment) return false
     // The search must not pass an automatic rollback, and revert an older change instead.
     if (author === 'system') return manager === undefined || revision > 1
     // Revisions from before 0.4.0 record no manager.

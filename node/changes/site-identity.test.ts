@@ -4,7 +4,7 @@ import { validateInput } from '../config/typed.ts'
 import { EndedDrains } from './ended-drains.ts'
 import { planChange } from './plan.ts'
 import { madeFrom } from './rebase.ts'
-import { revertDraft } from './revert.ts'
+import { revertDraft, undoTarget } from './revert.ts'
 import { submitChange } from './submit.ts'
 import { commandsOn } from './testing/commands.ts'
 
@@ -68,6 +68,7 @@ test('bug: a replaced server leaves the entry when its drain ends, and the move 
   await drains.tick(deadlineEpochMs - 1)
   t.deepEqual(namesIn(node.state().document), ['web1', 'web2'])
   for (let tick = 0; tick < 2; tick++) await drains.tick(deadlineEpochMs)
+  t.is(undoTarget(node.state(), actor.name, undefined).revision, revision, 'an undo passes over the removal')
   t.deepEqual(namesIn(node.state().document), ['web2'])
   t.like(node.state(), { revision: revision + 1, document: { operationalState: undefined } })
   t.deepEqual(namesIn((await revertDraft(revision, node)).document), ['web1'])

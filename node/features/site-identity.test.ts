@@ -33,7 +33,7 @@ import { AcmeRecords } from './acme/service/records.ts'
 import { reason } from './acme/testing/world.ts'
 
 const seed = process.env['HAECHI_SEED'] ?? '1'
-/** A sequence takes half a second, so the fast tier runs only a few. */
+/** A sequence takes about a second, so the fast tier runs only a few. */
 const sequenceCount = inputCount(200) < 200 ? inputCount(60) : 200
 const changesPerSequence = 3
 const actor = { name: 'olga', from: '', node: 'n1' }
