@@ -339,7 +339,7 @@ ${servers.map((server) => `      - ${server}\n`).join('')}    paths:
     'config export blog.yaml --part',
   ])
     t.like(await cli(line), { code: 0 }, line)
-  t.is(readFileSync(path, 'utf8'), file('"10.0.1.3:80"', '"10.0.1.4:80"'))
+  t.is(readFileSync(path, 'utf8'), file('10.0.1.3:80', '10.0.1.4:80'))
   t.regex((await cli('config apply -f blog.yaml --part --yes')).text, /Nothing to change/)
 })
 

@@ -38,7 +38,7 @@ export function followRenames(
   const known = hostScopesOf(names)
   const oldNameOf = (pool: string): string => names.get(pool) ?? pool
   const left = before.pools.filter((pool) => successors.has(pool.name) && hasAffinity(pool))
-  const reserved = new Set([...known.values().flatMap(scopeNamesIn), ...left.map(({ name }) => oldNameOf(name))])
+  const reserved = new Set([...[...known.values()].flatMap(scopeNamesIn), ...left.map(({ name }) => oldNameOf(name))])
   const inheritedByPool = (name: string): string | undefined => {
     const old = former.get(name)?.name
     return old && oldNameOf(old)

@@ -101,7 +101,7 @@ export class ScopeSuccession {
     this.#former = former
     this.#oldPools = byName(before)
     this.#pools = byName(after)
-    this.#writers = new Map(this.#pools.values().map((pool) => [nameOf(pool), pool]))
+    this.#writers = new Map([...this.#pools.values()].map((pool) => [nameOf(pool), pool]))
     this.#used = used
     this.#taken = used.union(this.#writers)
   }
@@ -109,7 +109,7 @@ export class ScopeSuccession {
   /** By pool. */
   hostScopes(): Map<string, HostScopes[]> {
     const result = new Map<string, HostScopes[]>()
-    const listed = new Set(this.#known.values().flatMap((groups) => groups.flatMap(({ hosts }) => hosts)))
+    const listed = new Set([...this.#known.values()].flatMap((groups) => groups.flatMap(({ hosts }) => hosts)))
     const targets = hostTargets(this.#before.document, this.#after.document, listed)
     // A wildcard sorts before the hosts that it covers.
     for (const [host, own] of Map.groupBy(targets, (one) => one.host))
@@ -189,7 +189,7 @@ function sharedEntries(old: Pool, pool: Pool, others: readonly Pool[]): Map<stri
   const servers = new Map(entriesOf(pool).map(({ name, server }) => [name, server]))
   const isShared = ([name, oldName]: [string, string]): boolean =>
     servers.get(name) === oldServers.get(oldName) && !elsewhere.has(servers.get(name)!)
-  return new Map(formerEntries(old, pool).entries().filter(isShared))
+  return new Map([...formerEntries(old, pool)].filter(isShared))
 }
 
 function agrees(whole: Scope, part: Scope): boolean {

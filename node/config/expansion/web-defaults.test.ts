@@ -77,7 +77,7 @@ const spellings = fc.tuple(settings, rewrite, fc.boolean()).map(([pool, route, i
 })
 
 test('any settings give the same pool in both spellings, also after an export and a round trip by the API', (t) => {
-  fc.assert(
+  void fc.assert(
     fc.property(spellings, ({ own, named }) => {
       t.deepEqual(behaviourOf(named), behaviourOf(own))
       for (const sent of [named, asTyped(named)]) t.deepEqual(read(sent), named)
@@ -87,7 +87,7 @@ test('any settings give the same pool in both spellings, also after an export an
 })
 
 test('the full form states the check, retries and timeouts, and applying it changes no pool', (t) => {
-  fc.assert(
+  void fc.assert(
     fc.property(spellings, ({ own, named }) => {
       const [ofOwn, ofNamed] = [own, named].map((document) => withFullSettings(revisionOf(document).expansion))
       const { healthCheck, retries, retryDelay, connectTimeout } = poolIn(own)
@@ -106,7 +106,7 @@ test('an edit of the pool that the console shows has exactly that effect in both
     spellings.map(({ own }) => poolIn(own)),
     fc.constant(plain),
   )
-  fc.assert(
+  void fc.assert(
     fc.property(spellings, wantedPools, ({ own, named }, wanted) => {
       for (const document of [own, named]) {
         const { expansion, expanded } = revisionOf(document)

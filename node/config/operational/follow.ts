@@ -56,7 +56,7 @@ function counterpart(list: string, olds: readonly Fields[], at: number, news: re
  */
 export function follow(from: object, path: Path, to: object, start: Path = []): Path {
   const result: Path[number][] = [...start]
-  for (const [depth, step] of path.entries().drop(start.length)) {
+  for (const [depth, step] of [...path.entries()].slice(start.length)) {
     const list = path.slice(0, depth)
     const next =
       typeof step === 'string' ? step : counterpart(String(list.at(-1)), listAt(from, list), step, listAt(to, result))

@@ -134,7 +134,7 @@ function logPlanOf(log: AccessLog | undefined): LogPlan | undefined {
 
 /** The log of the listener, or else that of any of its routes. */
 export const anyLogOf = ({ accessLog, routeLogs }: FiltersPlan): LogPlan | undefined =>
-  accessLog ?? routeLogs?.values().find((log) => log !== undefined)
+  accessLog ?? [...(routeLogs?.values() ?? [])].find((log) => log !== undefined)
 
 /** Undefined: the settings name none. */
 export function accessListsOf(
