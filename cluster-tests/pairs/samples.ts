@@ -163,6 +163,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   stickyPool: { fields: { pool: 'sticky' }, filters: ['stickyCookie'] },
   pools: { fields: { pools: [{ pool: 'web' }, { pool: 'sticky' }], split: 'source' } },
   poolMap: { fields: { poolMap: 'users' }, shows: (user) => `from ${user}` },
+  accessLog: { fields: { accessLog: { format: 'json' } } },
   mirror: { fields: { mirror: { pool: 'sticky' } } },
   attempts: { fields: { retries: { statuses: [503] }, timeouts: { request: '1m' }, priority: 'high' } },
   respond: { fields: { respond: { body: cookie, variables: true } }, responds: 200 },
