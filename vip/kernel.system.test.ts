@@ -364,7 +364,9 @@ onHosts('ten VIPs renew as one transaction', async (t) => {
     [10, true],
   ] as const) {
     const holder = await hosts.holder('a', { vips: addresses.slice(0, count).map((one) => vip(one)), asOnOldKernels })
-    await held(holder)
+    // With the usual lease, a pause of the machine during a ping would fence the VIPs.
+    holder.renew(1, 60_000)
+    await holder.reaches('held')
     const before = await holder.report()
     const beforeMs = performance.now()
     const after = await until('forty renewals', async () => {

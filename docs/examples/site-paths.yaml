@@ -19,5 +19,6 @@ sites:
         servers: [127.13.145.24:9002]
         canary: { servers: [127.13.145.26:9002], percent: 10 }
         retries: { attempts: 2, statuses: [503] }
+        poolRetries: 1 # instead of 3, while no server accepts a connection
       # It goes wherever /v2 goes.
       - { path: /v2, match: { methods: [POST] }, rateLimit: { requests: 10, per: 1m } }

@@ -275,11 +275,11 @@ export class Holder {
     this.#child.stdin.write(`lease ${term} ${untilNs}\n`)
   }
 
-  /** Sends a 200 ms lease every 40 ms until `stopRenewing` is called. */
-  renew(term: number): void {
+  /** Sends a lease every 40 ms until `stopRenewing` is called. */
+  renew(term: number, leaseMs: number = 200): void {
     this.stopRenewing()
-    this.lease(term, 200)
-    this.#timer = setInterval(() => this.lease(term, 200), 40)
+    this.lease(term, leaseMs)
+    this.#timer = setInterval(() => this.lease(term, leaseMs), 40)
   }
 
   stopRenewing(): void {
