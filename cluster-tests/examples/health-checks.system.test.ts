@@ -59,7 +59,11 @@ test('health-checks: http, https, tls, tcp, udp and script checks follow their s
   })
   const become = async (state: 'up' | 'down', members: readonly string[], from: number): Promise<void> => {
     for (const member of members)
-      await until(`${member} is ${state}`, () => example.log().includes(`member ${member} is ${state}`, from), 30_000)
+      await until(
+        `${member} is ${state}`,
+        () => example.log().includes(`member ${member} is ${state}`, from),
+        example.log,
+      )
   }
   await become(
     'up',
