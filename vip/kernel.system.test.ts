@@ -364,9 +364,7 @@ onHosts('ten VIPs renew as one transaction', async (t) => {
     [10, true],
   ] as const) {
     const holder = await hosts.holder('a', { vips: addresses.slice(0, count).map((one) => vip(one)), asOnOldKernels })
-    // With the usual lease, a pause of the machine during a ping would fence the VIPs.
-    holder.renew(1, 60_000)
-    await holder.reaches('held')
+    await held(holder)
     const before = await holder.report()
     const beforeMs = performance.now()
     const after = await until('forty renewals', async () => {
@@ -379,6 +377,9 @@ onHosts('ten VIPs renew as one transaction', async (t) => {
       `${count} VIPs, ${asOnOldKernels ? 'emptying and filling' : 'in place'}: ${after.renewalUs} µs per renewal (median), ` +
         `${share.toFixed(1)} % of a core for everything that the process does at 25 renewals/s`,
     )
+    // The first lease has expired by now. A long one keeps a pause of the machine during a ping from fencing the VIPs.
+    holder.renew(1, 60_000)
+    await holder.reaches('held')
     for (const address of addresses.slice(0, count)) t.true(await hosts.answers(address))
     await holder.stop()
   }

@@ -7,7 +7,10 @@ import { join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
 import test from 'ava'
 import { TestAuthority } from '../../node/traffic/proxy/testing/certificates.ts'
-import { startExample, until } from './example.ts'
+import { untilWith } from '../../testing/until.ts'
+import { startExample } from './example.ts'
+
+const until = untilWith({ everyMs: 10, timeoutMs: 30_000 })
 
 const listening = (server: Server, port: number, address: string): Promise<void> =>
   new Promise((resolve) => server.listen(port, address, resolve))
